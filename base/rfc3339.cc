@@ -16,6 +16,10 @@ std::string rfc3339(std::chrono::nanoseconds since1970) {
   return text;
 }
 
+std::string timeText(int64_t seconds) {
+  return rfc3339(std::chrono::seconds(seconds)).substr(0, 19) + "Z";
+}
+
 std::string rfc3339Now() {
   return rfc3339(std::chrono::system_clock::now().time_since_epoch());
 }

@@ -5,7 +5,6 @@
 namespace labels {
 namespace {
 
-constexpr std::string_view blanks = " \t\r\n";
 constexpr size_t maxShown = 80;
 
 char lower(char letter) {
@@ -23,18 +22,6 @@ bool isControl(char byte) {
 }
 
 }  // namespace
-
-std::string_view trimmed(std::string_view text) {
-  size_t begin = text.find_first_not_of(blanks);
-  if (begin == text.npos) return {};
-  return text.substr(begin, text.find_last_not_of(blanks) + 1 - begin);
-}
-
-std::string lowered(std::string_view text) {
-  std::string result(text);
-  std::transform(result.begin(), result.end(), result.begin(), lower);
-  return result;
-}
 
 bool equalIgnoringCase(std::string_view one, std::string_view other) {
   return std::equal(one.begin(), one.end(), other.begin(), other.end(),

@@ -7,11 +7,13 @@
 #include <string_view>
 #include <vector>
 
+#include "base/text.h"
+
 namespace labels {
 
-std::string_view trimmed(std::string_view text);
-// ASCII letters only: the rest of UTF-8 stays as it is.
-std::string lowered(std::string_view text);
+using base::lowered;
+using base::trimmed;
+
 bool equalIgnoringCase(std::string_view one, std::string_view other);
 
 // Whether there are control characters of ASCII in it, such as end lines.

@@ -9,10 +9,6 @@
 namespace storage {
 namespace {
 
-std::string stateTime(int64_t timeMs) {
-  return base::rfc3339(milliseconds(timeMs)).substr(0, 19) + "Z";
-}
-
 class ClusterRestore {
  public:
   ClusterRestore(Site& site, ClusterRestoreRequest request, Job& job)
@@ -60,7 +56,7 @@ class ClusterRestore {
     if (takesOver_ && volumes_.isAnyWaiting())
       run_.job.warnings.push_back(
           "the new cluster now saves its own state; to restore the rest later, pass --at " +
-          stateTime(std::max(savedAtMs_, std::min(run_.notAfterMs, startedAtMs_))));
+          base::timeText(std::max(savedAtMs_, std::min(run_.notAfterMs, startedAtMs_)) / 1000));
     run_.job.result = "Restored " + counted(volumes_.count(), "volume") + ", " +
                       counted(workloads_.serviceCount(), "service") + " and " +
                       counted(workloads_.containerCount(), "container") + ".";
@@ -77,7 +73,7 @@ class ClusterRestore {
     Repository repository = co_await openSavedCluster(site_, run_.target);
     std::vector<SavedState> states = co_await listSavedStates(repository);
     if (states.empty()) throw base::ApiError(404, run_.target.url + " has no backup of a cluster");
-    const std::string earliest = stateTime(states.front().timeMs);
+    const std::string earliest = base::timeText(states.front().timeMs / 1000);
     std::erase_if(states, [this](const SavedState& each) { return each.timeMs > run_.notAfterMs; });
     if (states.empty()) throw base::ApiError(404, "the earliest saved state is from " + earliest);
     savedAtMs_ = states.back().timeMs;
@@ -214,7 +210,7 @@ base::Task<> listClusterStates(Site& site, Target target, Job& job) {
   const Repository repository = co_await openSavedCluster(site, std::move(target));
   const std::vector<SavedState> states = co_await listSavedStates(repository);
   for (const SavedState& each : states)
-    job.result += (job.result.empty() ? "" : "\n") + stateTime(each.timeMs);
+    job.result += (job.result.empty() ? "" : "\n") + base::timeText(each.timeMs / 1000);
 }
 
 }  // namespace storage

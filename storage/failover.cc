@@ -1,5 +1,6 @@
 #include "storage/failover.h"
 
+#include "base/duration.h"
 #include "base/wall_clock.h"
 #include "cluster/catalog/offline_lists.h"
 #include "cluster/catalog/volume_record.h"
@@ -233,8 +234,8 @@ base::Task<> Failover::commitWithinMaxLoss(Plan plan, base::Time lostAt) {
   const milliseconds loss =
       possibleLoss(standby.age, standby.askedAt - lostAt, site_.healing.fenceAfter);
   if (loss > maxLoss)
-    throw std::runtime_error("replica is " + shortDuration(loss) + " old; max-loss is " +
-                             shortDuration(maxLoss));
+    throw std::runtime_error("replica is " + base::shortDuration(loss) + " old; max-loss is " +
+                             base::shortDuration(maxLoss));
   co_await commit(plan, standby.node);
 }
 
@@ -256,7 +257,7 @@ base::Task<std::string> Failover::promote(std::string id, std::string node, Prog
     const milliseconds delay = site_.orchestrator.lostAfter.of(home->id);
     progress("Waiting until node " + home->name + " must have stopped the containers");
     if (delay.count() > 0)
-      progress("Its label io.drover.lost-after lets them run for " + shortDuration(delay) +
+      progress("Its label io.drover.lost-after lets them run for " + base::shortDuration(delay) +
                "; if the host is off for good, \"docker node rm --force " + home->name +
                "\" ends the wait");
     for (const base::Time until =
@@ -284,7 +285,8 @@ base::Task<std::string> Failover::promote(std::string id, std::string node, Prog
   progress("Starting the containers on node " + name);
   co_await awaitArrival(site_, site_.volumes.get(plan.volumes.front().id));
   co_return "Volume " + volume.name + " is now on node " + name + ", with its data of " +
-      shortDuration(standby.age) + " ago." + (standby.isTorn ? " Note that " + torn + "." : "");
+      base::shortDuration(standby.age) + " ago." +
+      (standby.isTorn ? " Note that " + torn + "." : "");
 }
 
 // A former home can have newer data than the replicas, and a new replica has none yet. An earlier

@@ -1,7 +1,7 @@
 #include "storage/home_requests.h"
 
+#include "base/duration.h"
 #include "base/wall_clock.h"
-#include "labels/quantity.h"
 #include "storage/jobs/drills.h"
 #include "storage/jobs/lost_volumes.h"
 #include "storage/jobs/volume_access.h"
@@ -45,7 +45,7 @@ int64_t requestedTimeMs(const rapidjson::Value& json) {
   if (at.IsNull()) return INT64_MAX;
   const std::optional<int64_t> seconds =
       at.IsUint() ? at.GetUint()
-                  : labels::parseTime(std::string(base::text(json, "At")), base::unixTime());
+                  : base::parseTime(std::string(base::text(json, "At")), base::unixTime());
   if (!seconds || *seconds < 0 || *seconds > UINT32_MAX)
     throw base::ApiError(400, "invalid time; use a form such as 2026-01-31T12:00:00Z or 90m");
   return *seconds * 1000 + 999;

@@ -1,5 +1,6 @@
 #include "storage/oversight.h"
 
+#include "base/duration.h"
 #include "base/wall_clock.h"
 #include "storage/jobs/targets.h"
 #include "storage/model/loss.h"
@@ -65,8 +66,9 @@ void Oversight::reconcile() {
     raise("backup-failed", volume, whyNoTarget(site_, volume.policy.backupTarget));
     const int64_t first = backups.nextAfter(last, 0), second = backups.nextAfter(first, 0);
     if (now >= std::max(second, last + 2 * (second - first)))
-      raise("backup-overdue", volume,
-            "there has been no backup for " + shortDuration(std::chrono::seconds(now - last)));
+      raise(
+          "backup-overdue", volume,
+          "there has been no backup for " + base::shortDuration(std::chrono::seconds(now - last)));
   }
   raised_ = std::move(present);
 }
@@ -84,7 +86,7 @@ std::string Oversight::whyBehind(const Volume& volume, const VolumeStatus& statu
     }
     const milliseconds age(base::unixTime<milliseconds>() - synced->second);
     if (interval.count() > 0 && age > 2 * interval + std::chrono::seconds(15))
-      return replica + " is " + shortDuration(age) + " old" +
+      return replica + " is " + base::shortDuration(age) + " old" +
              (isFailing ? ": " + status.errors.at("sync") : "");
   }
   return {};

@@ -1,5 +1,6 @@
 #include "storage/views.h"
 
+#include "base/duration.h"
 #include "base/rfc3339.h"
 #include "base/wall_clock.h"
 #include "docker/merge_json.h"
@@ -15,7 +16,7 @@ namespace storage {
 namespace {
 
 std::string shownTime(int64_t seconds) {
-  return seconds > 1 ? base::rfc3339(std::chrono::seconds(seconds)).substr(0, 19) + "Z" : "";
+  return seconds > 1 ? base::timeText(seconds) : "";
 }
 
 const char* stateOf(const Site& site, const Volume& volume) {
@@ -53,7 +54,7 @@ std::string whyDelayPreventsFailover(const Site& site, const Volume& volume) {
     return {};
   return "its failover may be refused, because io.drover.lost-after of node " + home->name +
          " counts towards the loss; set io.drover.failover.max-loss to at least " +
-         shortDuration(needed);
+         base::shortDuration(needed);
 }
 
 std::vector<std::string> warningsOf(const Site& site, const Volume& volume,

@@ -7,8 +7,8 @@
 #include <optional>
 
 #include "access/allowlist/fields.h"
+#include "base/size.h"
 #include "docker/root_exceptions.h"
-#include "labels/quantity.h"
 #include "labels/text.h"
 
 namespace allowlist {
@@ -28,7 +28,7 @@ std::optional<Prefix> parsePrefix(std::string_view text) {
   Prefix prefix;
   prefix.size = address.find(':') == address.npos ? 32 : 128;
   const std::optional<uint64_t> length =
-      slash == text.npos ? prefix.size : labels::parseCount(text.substr(slash + 1));
+      slash == text.npos ? prefix.size : base::parseCount(text.substr(slash + 1));
   if (labels::hasControls(text) || !length || *length > prefix.size ||
       inet_pton(prefix.size == 32 ? AF_INET : AF_INET6, address.c_str(), prefix.bytes.data()) != 1)
     return std::nullopt;

@@ -6,12 +6,12 @@
 #include <set>
 
 #include "access/allowlist/fields.h"
+#include "base/text.h"
 #include "docker/merge_json.h"
 #include "docker/protection.h"
 #include "labels/keys.h"
 #include "labels/object_keys.h"
 #include "labels/quantity.h"
-#include "labels/text.h"
 
 namespace allowlist {
 namespace {
@@ -83,7 +83,7 @@ void checkNested(Check& check, std::string_view key, std::string_view value,
 
 void checkLabelValue(Check& check, std::string_view key, std::string_view value) {
   if (isAmong(key, "io.drover.protected io.drover.system io.rancher.container.system")) {
-    if (labels::parseBoolean(labels::trimmed(value)) != false) check.refuse("set this label");
+    if (labels::parseBoolean(base::trimmed(value)) != false) check.refuse("set this label");
   } else if (key == "io.drover.socket") {
     check.refuse("choose what a mounted Docker socket shows");
   } else if (key == "io.drover.external") {
@@ -108,7 +108,7 @@ void checkTarget(Check& check, labels::Target target, std::string_view value,
                  const std::map<std::string, std::string>& given) {
   using enum labels::Target;
   if (check.isStored()) return;
-  value = labels::trimmed(value);
+  value = base::trimmed(value);
   switch (target) {
     case original:
       check.refer(Reference::Kind::container, value);
@@ -116,8 +116,7 @@ void checkTarget(Check& check, labels::Target target, std::string_view value,
     case service:
       return check.refer(Reference::Kind::service, value.substr(0, value.find('=')));
     case volume:
-      return check.refer(Reference::Kind::volume,
-                         labels::trimmed(value.substr(0, value.find('@'))));
+      return check.refer(Reference::Kind::volume, base::trimmed(value.substr(0, value.find('@'))));
     case group:
       // Outside of a project, the name could be that of a protected container's group.
       if (value != "off" && !namesProject(given))
@@ -153,7 +152,7 @@ void checkLabelMap(Check& check, const std::map<std::string, std::string>& given
   bool hasRoutes = false;
   for (const auto& [key, value] : given) {
     const Check::Within within(check, key);
-    const std::string lowerKey = labels::lowered(key);
+    const std::string lowerKey = base::lowered(key);
     if (isBookkeeping(key, lowerKey)) {
       if (!check.isStored()) refuseBookkeeping(check, lowerKey);
       continue;

@@ -5,8 +5,8 @@
 
 #include "access/allowlist/exceptions.h"
 #include "access/allowlist/fields.h"
+#include "base/size.h"
 #include "docker/short_id.h"
-#include "labels/quantity.h"
 #include "labels/text.h"
 
 namespace allowlist {
@@ -19,9 +19,9 @@ void checkHostPort(Check& check, const rapidjson::Value& given) {
   const std::string_view text = base::asText(given);
   if (text.empty()) return;
   const size_t dash = text.find('-');
-  const std::optional<uint64_t> first = labels::parseCount(text.substr(0, dash));
+  const std::optional<uint64_t> first = base::parseCount(text.substr(0, dash));
   const std::optional<uint64_t> last =
-      dash == text.npos ? first : labels::parseCount(text.substr(dash + 1));
+      dash == text.npos ? first : base::parseCount(text.substr(dash + 1));
   if (!first || !last || *first > *last || *last > UINT16_MAX)
     return check.invalid(labels::shown(text) + " is not a port or a range of ports");
   checkHostPorts(check, *first, *last);

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "access/allowlist/fields.h"
+#include "base/text.h"
 #include "docker/query.h"
 #include "labels/text.h"
 
@@ -51,7 +52,7 @@ Verdict checkQuery(std::string_view listed, std::string_view query, const Rules&
     if (isAmong(name, listed)) {
       checkParameter(check, name, value);
       checked.add(std::move(name), std::move(value));
-    } else if (!value.empty() && !isAmong(labels::lowered(value), "0 false null [] {}") &&
+    } else if (!value.empty() && !isAmong(base::lowered(value), "0 false null [] {}") &&
                !isRepeatedField(name)) {
       check.refuse("set this parameter");
     }
@@ -60,7 +61,7 @@ Verdict checkQuery(std::string_view listed, std::string_view query, const Rules&
 }
 
 Verdict checkUnusedBody(std::string_view listed, std::string_view body, const Rules& rules) {
-  if (labels::trimmed(body).empty()) return {};
+  if (base::trimmed(body).empty()) return {};
   const std::vector<labels::Part> names = labels::parts(listed, ' ');
   std::vector<Field> repeated{{"hijack", shape::dropped()}};
   repeated.reserve(names.size() + 1);

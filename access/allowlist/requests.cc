@@ -3,7 +3,7 @@
 #include <map>
 
 #include "access/allowlist/fields.h"
-#include "labels/text.h"
+#include "base/text.h"
 
 namespace allowlist {
 namespace {
@@ -56,7 +56,7 @@ std::map<Body, Shape> bodyShapes() {
 
 Verdict checkBody(Body kind, std::string_view body, const Rules& rules) {
   static const std::map<Body, Shape> shapes = bodyShapes();
-  if (labels::trimmed(body).empty()) return {};
+  if (base::trimmed(body).empty()) return {};
   Check check(rules);
   std::string checked = check.read(body, shapes.at(kind));
   return check.finish(kind == Body::none ? std::string() : std::move(checked));

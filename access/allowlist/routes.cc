@@ -4,6 +4,7 @@
 #include <charconv>
 
 #include "access/allowlist/fields.h"
+#include "base/text.h"
 #include "docker/pseudo_image.h"
 #include "labels/problem.h"
 #include "labels/routes.h"
@@ -14,7 +15,7 @@ namespace {
 
 // An entrypoint's name, or a port such as "8443/tls" or "80:8080".
 void checkEntry(Check& check, std::string_view entry) {
-  entry = labels::trimmed(entry);
+  entry = base::trimmed(entry);
   uint16_t port = 0;
   const auto read = std::from_chars(entry.data(), entry.data() + entry.size(), port);
   if (read.ec == std::errc()) checkHostPorts(check, port, port);

@@ -5,8 +5,8 @@
 
 #include "access/audit/line.h"
 #include "base/api_error.h"
+#include "base/duration.h"
 #include "base/rfc3339.h"
-#include "labels/quantity.h"
 
 namespace audit {
 namespace {
@@ -15,7 +15,7 @@ constexpr int64_t lastSecond = 9'000'000'000;  // later times do not fit into na
 
 std::string timeParameter(const docker::Query& query, const std::string& name, int64_t now) {
   if (query.value(name).empty()) return {};
-  const std::optional<int64_t> seconds = labels::parseTime(query.value(name), now);
+  const std::optional<int64_t> seconds = base::parseTime(query.value(name), now);
   if (!seconds)
     throw base::ApiError(400, name + " must be a time, such as 2026-01-31T12:00:00Z or 30m");
   return timeText(*seconds);

@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "labels/quantity.h"
+#include "base/size.h"
 
 namespace audit {
 
@@ -23,7 +23,7 @@ std::optional<SyslogServer> SyslogServer::parse(std::string_view text) {
   text.remove_prefix(tlsScheme.size());
   std::optional<uint64_t> port = defaultPort;
   if (const size_t colon = text.rfind(':'); colon != text.npos && !text.ends_with(']')) {
-    port = labels::parseCount(text.substr(colon + 1));
+    port = base::parseCount(text.substr(colon + 1));
     text = text.substr(0, colon);
   }
   const bool hasBrackets = text.starts_with('[') && text.ends_with(']');

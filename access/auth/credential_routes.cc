@@ -7,8 +7,9 @@
 #include "access/auth/request_body.h"
 #include "access/auth/routes.h"
 #include "base/digest.h"
+#include "base/duration.h"
+#include "base/rfc3339.h"
 #include "base/wall_clock.h"
-#include "labels/quantity.h"
 
 namespace auth {
 namespace {
@@ -31,7 +32,8 @@ void writeCredential(base::JsonWriter& json, const Directory& directory,
   const User* holder = directory.user(credential.user);
   json.member("Kind", credential.tokenHash.empty() ? "certificate" : "token");
   json.member("User", holder ? directory.displayName(*holder) : credential.user);
-  json.member("CreatedBy", credential.createdBy).member("CreatedAt", timeText(credential.created));
+  json.member("CreatedBy", credential.createdBy)
+      .member("CreatedAt", base::timeText(credential.created));
 }
 
 // The members that Site::writeCertificate() writes for a new certificate.
@@ -39,7 +41,7 @@ void writeTerms(base::JsonWriter& json, const Directory& directory,
                 const IssuedCredential& credential) {
   json.member("ID", credential.id)
       .member("Environment", environmentName(directory, credential.environment));
-  json.member("Expires", timeText(credential.expires));
+  json.member("Expires", base::timeText(credential.expires));
 }
 
 std::vector<const IssuedCredential*> visibleCredentials(const Site& site,
@@ -157,7 +159,7 @@ int64_t requestedExpiry(const catalog::ApiRequest& request, const RequestBody& b
                         const User& holder, bool restsOnGroups) {
   const std::string given = body.text("ValidFor");
   const std::optional<base::milliseconds> life =
-      labels::parseLongDuration(given.empty() ? "90d" : given);
+      base::parseLongDuration(given.empty() ? "90d" : given);
   if (!life || *life < std::chrono::seconds(1) || *life > longestCredential)
     throw base::ApiError(400, "ValidFor must be a duration from 1s to 366d, such as \"90d\"");
   const int64_t expires = base::unixTime() + std::chrono::ceil<std::chrono::seconds>(*life).count();

@@ -6,6 +6,7 @@
 #include "access/auth/model/garbage.h"
 #include "access/auth/request_body.h"
 #include "access/auth/routes.h"
+#include "base/rfc3339.h"
 #include "base/wall_clock.h"
 
 namespace auth {
@@ -80,7 +81,7 @@ void writeEnvironment(base::JsonWriter& json, const Site& site, const Environmen
   json.endObject().member("RequireMajority", environment.requiresMajority);
   json.member("HadMembers", environment.hadMembers);
   json.members("Nodes", nodeNames(site, environment));
-  json.member("CreatedAt", environment.created > 0 ? timeText(environment.created)
+  json.member("CreatedAt", environment.created > 0 ? base::timeText(environment.created)
                                                    : site.context.agent.config().createdAt);
   json.endObject();
 }

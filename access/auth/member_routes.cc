@@ -6,6 +6,7 @@
 #include "access/auth/request_body.h"
 #include "access/auth/routes.h"
 #include "base/http.h"
+#include "base/rfc3339.h"
 
 namespace auth {
 namespace {
@@ -18,7 +19,7 @@ void writeBinding(base::JsonWriter& json, const Directory& directory, const Bind
   json.member("Environment", environmentName(directory, binding.environment))
       .member("Role", nameOf(binding.role));
   json.member("Pending", !subject.provider.empty() && subject.pinned.empty());
-  json.member("CreatedBy", binding.createdBy).member("CreatedAt", timeText(binding.created));
+  json.member("CreatedBy", binding.createdBy).member("CreatedAt", base::timeText(binding.created));
 }
 
 void auditBinding(const Directory& directory, const catalog::ApiRequest& request,
@@ -145,7 +146,7 @@ void writeAccount(base::JsonWriter& json, const Directory& directory, const User
   json.object().member("ID", account.id).member("Name", account.name);
   json.member("Environment", environmentName(directory, account.accountOf));
   json.member("Role", nameOf(directory.roleOf(account, account.accountOf)));
-  json.member("CreatedAt", timeText(account.created)).endObject();
+  json.member("CreatedAt", base::timeText(account.created)).endObject();
 }
 
 std::string accountJson(const Site& site, const User& account) {

@@ -5,6 +5,7 @@
 
 #include "access/auth/request_body.h"
 #include "access/auth/routes.h"
+#include "base/rfc3339.h"
 #include "base/wall_clock.h"
 
 namespace auth {
@@ -37,7 +38,7 @@ void writeRegistry(base::JsonWriter& json, const Directory& directory, const Reg
       .member("ID", registry.id)
       .member("Environment", environmentName(directory, registry.environment));
   json.member("Host", registry.host).member("Username", registry.username);
-  json.member("CreatedAt", timeText(registry.created)).endObject();
+  json.member("CreatedAt", base::timeText(registry.created)).endObject();
 }
 
 std::string registryJson(const Site& site, const Registry& registry) {

@@ -10,11 +10,11 @@
 #include "base/digest.h"
 #include "base/json.h"
 #include "base/rfc3339.h"
+#include "base/text.h"
 #include "base/wall_clock.h"
 #include "cluster/agent/value_seal.h"
 #include "cluster/catalog/fan_out.h"
 #include "cluster/wire_version.h"
-#include "labels/text.h"
 
 namespace auth {
 namespace {
@@ -79,11 +79,7 @@ std::string newCredentialId() {
 }
 
 bool isCredentialId(std::string_view text) {
-  return text.size() == 32 && withCheckDigits(labels::lowered(text.substr(0, 28))) == text;
-}
-
-std::string timeText(int64_t seconds) {
-  return base::rfc3339(std::chrono::seconds(seconds)).substr(0, 19) + "Z";
+  return text.size() == 32 && withCheckDigits(base::lowered(text.substr(0, 28))) == text;
 }
 
 std::string revocationResponse(const std::vector<std::string>& unreachable) {
@@ -339,7 +335,7 @@ std::string Site::writeCertificate(base::JsonWriter& json, const User& user,
       .member("Environment", environment.name)
       .member("Certificate", certificate);
   json.member("CA", context.agent.authorities() + ownChain(listeners)).member("Host", dockerHost());
-  json.member("Expires", timeText(expires));
+  json.member("Expires", base::timeText(expires));
   return std::move(terms.serial);
 }
 

@@ -29,8 +29,6 @@ std::string newCredentialId();
 // Returns whether newCredentialId() can have returned the text. Credentials from a sign-in are not
 // stored, so this is all that tells a typing error from one of them.
 bool isCredentialId(std::string_view text);
-// Formats seconds since 1970 as in RFC 3339.
-std::string timeText(int64_t seconds);
 
 class Site {
  public:

@@ -4,6 +4,7 @@
 #include "access/auth/model/decision.h"
 #include "access/auth/request_body.h"
 #include "access/auth/routes.h"
+#include "base/rfc3339.h"
 #include "cluster/ca/node_trust.h"
 
 namespace auth {
@@ -35,8 +36,8 @@ void writeUser(base::JsonWriter& json, const Site& site, const User& user) {
           .member("Role", nameOf(role))
           .endObject();
   }
-  json.endList().member("CreatedAt", timeText(user.created));
-  if (user.signedIn > 0) json.member("SignedInAt", timeText(user.signedIn));
+  json.endList().member("CreatedAt", base::timeText(user.created));
+  if (user.signedIn > 0) json.member("SignedInAt", base::timeText(user.signedIn));
   json.endObject();
 }
 
@@ -108,7 +109,7 @@ std::string whoami(const Site& site, const Credential& credential,
                                                               : "");
   json.member("HasPassword", user && !user->passwordHash.empty());
   json.object("Credential").member("ID", credential.id).member("Kind", nameOf(credential.kind));
-  if (credential.expires > 0) json.member("Expires", timeText(credential.expires));
+  if (credential.expires > 0) json.member("Expires", base::timeText(credential.expires));
   json.endObject().member("Environment", environmentName(directory, principal.environment));
   json.member("Role", nameOf(principal.role)).list("Permissions");
   for (const Permission each : {Permission::view, Permission::operate, Permission::deploy,

@@ -4,8 +4,8 @@
 
 #include "base/api_error.h"
 #include "base/digest.h"
+#include "base/text.h"
 #include "base/utf8.h"
-#include "labels/text.h"
 
 namespace signin {
 namespace {
@@ -58,7 +58,7 @@ Admission planAdmission(const auth::Directory& directory, const auth::Provider& 
 
   // GitHub and directories ignore the case of names. OpenID Connect does not.
   const auto keyOf = [&](const std::string& name) {
-    return provider.type == "oidc" ? name : labels::lowered(name);
+    return provider.type == "oidc" ? name : base::lowered(name);
   };
   std::multimap<std::string, std::string> groupIds;
   for (const auth::Group& each : identity.groups) groupIds.emplace(keyOf(each.name), each.id);

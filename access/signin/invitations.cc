@@ -5,8 +5,9 @@
 #include "access/auth/request_body.h"
 #include "base/api_error.h"
 #include "base/digest.h"
+#include "base/duration.h"
+#include "base/rfc3339.h"
 #include "base/wall_clock.h"
-#include "labels/quantity.h"
 
 namespace signin {
 namespace {
@@ -16,7 +17,7 @@ constexpr int maxInvitations = 500;  // of one environment
 
 int64_t validityOf(const std::string& text) {
   if (text.empty()) return defaultValidity.count();
-  const auto duration = labels::parseLongDuration(text);
+  const auto duration = base::parseLongDuration(text);
   if (!duration || *duration < std::chrono::seconds(1) || *duration > std::chrono::days(30))
     throw base::ApiError(400, "ValidFor: must be a duration from 1s to 30d, such as 72h");
   return std::chrono::ceil<std::chrono::seconds>(*duration).count();
@@ -78,8 +79,8 @@ std::string Invitations::environmentOf(const Invitation& invitation) const {
 void Invitations::describe(base::JsonWriter& json, const Invitation& invitation) const {
   json.member("ID", invitation.id).member("Environment", environmentOf(invitation));
   json.member("Role", auth::nameOf(invitation.role)).member("CreatedBy", invitation.createdBy);
-  json.member("CreatedAt", auth::timeText(invitation.created));
-  json.member("Expires", auth::timeText(invitation.expires));
+  json.member("CreatedAt", base::timeText(invitation.created));
+  json.member("Expires", base::timeText(invitation.expires));
 }
 
 std::string Invitations::list(const catalog::ApiRequest& request) const {

@@ -1,8 +1,9 @@
 #include "access/signin/login.h"
 
 #include "access/signin/users.h"
+#include "base/rfc3339.h"
+#include "base/text.h"
 #include "base/wall_clock.h"
-#include "labels/text.h"
 
 namespace signin {
 namespace {
@@ -97,7 +98,7 @@ base::Task<std::string> Login::withPassword(Attempt& attempt) {
   const std::string providerName = body.text("Provider");
   std::optional<auth::User> user;
   if (providerName.empty() || providerName == "local") {
-    const std::string name = labels::lowered(labels::trimmed(body.text("User")));
+    const std::string name = base::lowered(base::trimmed(body.text("User")));
     if (directory_.userNamed("", name)) attempt.entry.user = name;
     user = co_await deps_.passwords.verify(name, body.text("Password"), attempt.request.client);
     if (!user) refusePassword();
@@ -115,7 +116,7 @@ base::Task<ProvedIdentity> Login::bind(Attempt& attempt, auth::Provider provider
                                        const auth::RequestBody& body) {
   base::Loop& loop = deps_.site.context.loop;
   const base::Time earliestRefusal = loop.now() + ldapRefusalTime;
-  const std::string name(labels::trimmed(body.text("User")));
+  const std::string name(base::trimmed(body.text("User")));
   attempt.entry.details["Provider"] = provider.name;
   if (const auth::User* known = directory_.userNamed(provider.id, name))
     attempt.entry.user = directory_.displayName(*known);
@@ -141,7 +142,7 @@ base::Task<std::string> Login::withCode(Attempt& attempt) {
   const auth::RequestBody body(attempt.request.body,
                                {"Code", "Verifier", "Invitation", "CSR", "Environment"});
   std::optional<Invitation> invitation = invitationIn(body);
-  std::string code(labels::trimmed(body.text("Code")));
+  std::string code(base::trimmed(body.text("Code")));
   ProvedIdentity proved = co_await finishOAuth(deps_.site, deps_.program, std::move(code),
                                                body.text("Verifier"), attempt.request.client);
   auth::User user = co_await admit(attempt, std::move(proved), invitation.has_value());
@@ -159,7 +160,7 @@ base::Task<std::string> Login::withInvitation(Attempt& attempt) {
     json.object().member("Environment", deps_.invitations.environmentOf(*invitation));
     json.member("Role", invitation->isForPassword() ? "" : auth::nameOf(invitation->role));
     if (invitation->isForPassword()) json.member("User", user.name);
-    json.member("Expires", auth::timeText(invitation->expires));
+    json.member("Expires", base::timeText(invitation->expires));
     co_return json.endObject().text();
   }
 
@@ -239,7 +240,7 @@ base::Task<std::string> Login::complete(Attempt& attempt, const auth::RequestBod
   const int64_t expires = base::unixTime() + auth::signInLifetime;
   base::JsonWriter json;
   json.object().member("User", attempt.entry.user);
-  json.member("Expires", auth::timeText(expires));
+  json.member("Expires", base::timeText(expires));
   if (body.text("CSR").empty()) {
     json.member("Session", deps_.site.startSession(user, expires, attempt.request.extras));
   } else {

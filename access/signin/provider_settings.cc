@@ -4,11 +4,11 @@
 #include <vector>
 
 #include "base/api_error.h"
+#include "base/duration.h"
 #include "base/spelling.h"
+#include "base/text.h"
 #include "base/utf8.h"
 #include "base/yaml.h"
-#include "labels/quantity.h"
-#include "labels/text.h"
 
 namespace signin {
 namespace {
@@ -74,7 +74,7 @@ void checkKeys(std::string_view type, const ProviderSettings& settings) {
   if (unknown != settings.end()) {
     // A line that lacks the space after its colon can turn a secret into a part of the key.
     const std::string key = unknown->first.substr(0, unknown->first.find_first_of(":= "));
-    const std::string meant = base::nearest(labels::lowered(key), known);
+    const std::string meant = base::nearest(base::lowered(key), known);
     refuseKey(base::textPrefix(key.substr(0, 40)),
               "unknown key; " + (meant.empty() ? "the keys of " + std::string(type) + " are " + all
                                                : "did you mean " + meant + "?"));
@@ -139,7 +139,7 @@ void completeLdap(ProviderSettings& settings) {
   if (settings.contains("bind_dn") != settings.contains("bind_password"))
     refuseKey("bind_dn, bind_password", "give both, or neither to search anonymously");
   std::string& flavor = settings["flavor"];
-  flavor = labels::lowered(flavor);
+  flavor = base::lowered(flavor);
   if (flavor != "openldap" && flavor != "ad") refuseKey("flavor", "must be openldap or ad");
 
   settings.emplace("user_filter", flavor == "ad"
@@ -204,7 +204,7 @@ ProviderSettings completeSettings(std::string_view type, ProviderSettings settin
   for (auto& [key, value] : settings) {
     if (key == "ca") std::erase(value, '\r');
     value.erase(value.find_last_not_of("\r\n") + 1);  // a block scalar ends with one
-    if (!isSecret(key)) value = std::string(labels::trimmed(value));
+    if (!isSecret(key)) value = std::string(base::trimmed(value));
   }
   std::erase_if(settings, [](const auto& each) {
     return each.second.empty() &&
@@ -234,7 +234,7 @@ bool isSameAuthority(const ProviderSettings& before, const ProviderSettings& aft
 }
 
 std::chrono::milliseconds recheckIntervalOf(const ProviderSettings& settings) {
-  return labels::parseLongDuration(valueOf(settings, "recheck_interval"))
+  return base::parseLongDuration(valueOf(settings, "recheck_interval"))
       .value_or(std::chrono::milliseconds(0));
 }
 

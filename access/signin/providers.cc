@@ -6,8 +6,9 @@
 #include "access/signin/identity.h"
 #include "access/signin/oauth.h"
 #include "access/signin/provider_settings.h"
+#include "base/rfc3339.h"
+#include "base/text.h"
 #include "base/wall_clock.h"
-#include "labels/text.h"
 
 namespace signin {
 namespace {
@@ -27,7 +28,7 @@ void configure(auth::Provider& provider, const auth::RequestBody& body) {
                                   ? readProviderFile(body.text("File"))
                                   : readProviderSettings(body.value("Settings"));
   for (const std::string& given : {body.text("Type"), std::string(settings["type"])}) {
-    const std::string type = labels::lowered(labels::trimmed(given));
+    const std::string type = base::lowered(base::trimmed(given));
     if (provider.type.empty()) provider.type = type;
     if (!type.empty() && type != provider.type)
       throw base::ApiError(400, "type: must be " + provider.type + "; a type cannot change");
@@ -119,7 +120,7 @@ std::string Providers::describe(const auth::Provider& provider) const {
   json.object().member("ID", provider.id).member("Name", provider.name);
   json.member("Version", versionOf(provider.id)).member("Type", provider.type);
   json.members("Settings", settings).member("CallbackURL", callback);
-  json.member("CreatedAt", auth::timeText(provider.created));
+  json.member("CreatedAt", base::timeText(provider.created));
   return json.endObject().text();
 }
 

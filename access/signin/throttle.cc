@@ -6,7 +6,7 @@
 
 #include "base/backoff.h"
 #include "base/digest.h"
-#include "labels/text.h"
+#include "base/text.h"
 
 namespace signin {
 namespace {
@@ -70,7 +70,7 @@ Throttle::Attempt::Attempt(std::string_view provider, std::string_view name,
                            const std::string& address)
     : network(networkOf(address)) {
   // A directory ignores the case of a name and its surplus spaces.
-  std::string plain = labels::lowered(name);
+  std::string plain = base::lowered(name);
   std::erase(plain, ' ');
   nameAndNetwork = base::sha256(network + " " + std::string(provider) + " " + plain);
 }

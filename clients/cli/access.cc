@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <ostream>
 
+#include "base/duration.h"
+
 namespace cli {
 
 Commands accessCommands() {
@@ -59,7 +61,7 @@ std::optional<std::string> idStartingWith(const Json& list, const std::string& p
 
 std::function<std::string(const Json&)> dateField(const char* name) {
   return [name](const Json& item) {
-    const std::optional<int64_t> time = parseTimestamp(textOf(item, name));
+    const std::optional<int64_t> time = base::parseTime(textOf(item, name), 0);
     return time && *time > 0 ? dateOf(static_cast<uint64_t>(*time)) : "";
   };
 }

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <ostream>
 
+#include "base/duration.h"
 #include "base/wall_clock.h"
 #include "clients/cli/output.h"
 #include "clients/cli/process.h"
@@ -32,7 +33,8 @@ int listAlerts(Context& context) {
     return textOf(each, "State") + (base::isTrue(each, "Silenced") ? " (silenced)" : "");
   };
   auto since = [](const Json& each) {
-    return ageOf(base::unixTime() - static_cast<int64_t>(base::number(each, "Since"))) + " ago";
+    return base::ageOf(base::unixTime() - static_cast<int64_t>(base::number(each, "Since"))) +
+           " ago";
   };
   printList(context, context.has("all") ? all : all.first(firing),
             {{"ID", field("ID")},

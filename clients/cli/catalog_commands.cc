@@ -5,6 +5,7 @@
 #include <sstream>
 
 #include "base/base64.h"
+#include "base/duration.h"
 #include "base/utf8.h"
 #include "base/wall_clock.h"
 #include "clients/cli/process.h"
@@ -60,8 +61,8 @@ int listCatalogs(Context& context) {
              {"COMMIT", [](const Json& each) { return textOf(each, "Commit").substr(0, 12); }},
              {"REFRESHED",
               [](const Json& each) {
-                const std::optional<int64_t> time = parseTimestamp(textOf(each, "RefreshedAt"));
-                return time ? ageOf(base::unixTime() - *time) + " ago" : "";
+                const std::optional<int64_t> time = base::parseTime(textOf(each, "RefreshedAt"), 0);
+                return time ? base::ageOf(base::unixTime() - *time) + " ago" : "";
               }},
              {"ERROR", field("Error")}});
   return exitSuccess;

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/text.h"
 #include "base/url.h"
 #include "clients/cli/errors.h"
 #include "clients/cli/table.h"
@@ -30,7 +31,7 @@ std::string wireForm(const Request& request, const std::map<std::string, std::st
 }  // namespace
 
 void Client::setHeader(const std::string& name, const std::string& value) {
-  const std::string key = lowerCase(name);
+  const std::string key = base::lowered(name);
   constexpr std::string_view token = "abcdefghijklmnopqrstuvwxyz0123456789!#$%&'*+-.^_`|~";
   if (key.empty() || key.find_first_not_of(token) != key.npos || printable(value) != value)
     throw std::runtime_error("the header \"" + printable(name) + "\" has an invalid name or value");

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <ostream>
 
+#include "base/size.h"
 #include "clients/cli/access.h"
 #include "docker/root_exceptions.h"
 
@@ -17,7 +18,8 @@ void writeLimits(const Context& context, base::JsonWriter& json) {
     const auto [key, text] = splitPair(each);
     if (std::ranges::count(environmentLimits, key) == 0)
       throw UsageError("--limit takes one of these keys: " + joined(environmentLimits));
-    const std::optional<int64_t> number = key == "data" ? parseByteSize(text) : parseInteger(text);
+    const std::optional<int64_t> number =
+        key == "data" ? base::parseByteSize(text) : parseInteger(text);
     if (!number || *number < 0)
       throw UsageError("--limit " + key +
                        (key == "data" ? " must be a size, such as 64MiB"
@@ -35,7 +37,7 @@ std::string limitsText(const Json& environment) {
   for (const std::string& key : environmentLimits) {
     const uint64_t number = base::number(base::child(environment, "Limits"), key.c_str());
     parts.push_back(key + '=');
-    parts.back() += key == "data" ? byteSizeText(number) : std::to_string(number);
+    parts.back() += key == "data" ? base::byteSizeText(number) : std::to_string(number);
   }
   return joined(parts);
 }

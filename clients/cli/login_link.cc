@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/text.h"
 #include "base/url.h"
 #include "clients/cli/errors.h"
 #include "clients/cli/output.h"
@@ -26,7 +27,7 @@ std::optional<ServerAddress> parseServerAddress(std::string_view text) {
   const bool isIpv6 = text.starts_with('[');
   const size_t end = text.find(isIpv6 ? ']' : ':');
   if (isIpv6 && end == text.npos) return std::nullopt;
-  ServerAddress address{lowerCase(std::string(text.substr(isIpv6, end - isIpv6)))};
+  ServerAddress address{base::lowered(std::string(text.substr(isIpv6, end - isIpv6)))};
   if (isIpv6
           ? !consistsOf(address.host, "0123456789abcdef:.") || address.host.find(':') == text.npos
           : !isPlainName(address.host))
@@ -62,7 +63,7 @@ LoginLink parseLoginLink(std::string_view text) {
 }
 
 std::optional<std::string> parseFingerprint(std::string_view text) {
-  std::string digits = lowerCase(std::string(text));
+  std::string digits = base::lowered(std::string(text));
   if (digits.starts_with("sha256:")) digits.erase(0, digits.find(':'));
   std::erase(digits, ':');
   if (digits.size() != 64 || !consistsOf(digits, "0123456789abcdef")) return std::nullopt;

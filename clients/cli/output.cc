@@ -4,6 +4,8 @@
 #include <charconv>
 #include <iostream>
 
+#include "base/text.h"
+
 namespace cli {
 namespace {
 
@@ -11,11 +13,11 @@ namespace {
 std::map<size_t, Words> filtersByColumn(const Context& context,
                                         const std::vector<Column>& columns) {
   Words keys;
-  for (const Column& each : columns) keys.push_back(lowerCase(each.header));
+  for (const Column& each : columns) keys.push_back(base::lowered(each.header));
   std::map<size_t, Words> filters;
   for (const std::string& each : context.values("filter")) {
     auto [key, value] = splitPair(each);
-    const auto found = std::ranges::find(keys, lowerCase(key));
+    const auto found = std::ranges::find(keys, base::lowered(key));
     if (found == keys.end())
       throw UsageError("invalid filter '" + key + "'; use one of: " + joined(keys));
     filters[static_cast<size_t>(found - keys.begin())].push_back(std::move(value));
@@ -87,7 +89,7 @@ void confirm(Context& context, const std::string& question) {
   context.err << question << " [y/N] " << std::flush;
   std::string reply;
   if (!std::getline(std::cin, reply)) context.err << "\n";
-  reply = lowerCase(reply);
+  reply = base::lowered(reply);
   if (reply != "y" && reply != "yes")
     throw std::runtime_error("canceled; use --force to skip this question");
 }
@@ -131,26 +133,6 @@ std::optional<int64_t> parseInteger(std::string_view text) {
   const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
   if (error != std::errc() || end != text.data() + text.size()) return std::nullopt;
   return number;
-}
-
-std::optional<int64_t> parseByteSize(std::string_view text) {
-  const size_t digits = std::min(text.find_first_not_of("0123456789"), text.size());
-  const std::optional<int64_t> number = parseInteger(text.substr(0, digits));
-  const std::string unit = lowerCase(std::string(text.substr(digits)));
-  if (!number || unit.empty() || unit == "b") return number;
-  const size_t index = std::string_view("kmgt").find(unit.front());
-  const std::string rest = unit.substr(1);
-  if (index == unit.npos || !(rest.empty() || rest == "b" || rest == "ib")) return std::nullopt;
-  const size_t shift = 10 * (index + 1);
-  if (*number > INT64_MAX >> shift) return std::nullopt;
-  return *number << shift;
-}
-
-std::string byteSizeText(uint64_t bytes) {
-  constexpr const char* units[] = {"B", "KiB", "MiB", "GiB", "TiB"};
-  size_t unit = 0;
-  for (; bytes > 0 && bytes % 1024 == 0 && unit + 1 < std::size(units); unit++) bytes /= 1024;
-  return std::to_string(bytes) + units[unit];
 }
 
 int64_t numberOption(const Context& context, const std::string& name, int64_t otherwise) {

@@ -64,10 +64,6 @@ void waitUntil(Context& context, std::chrono::seconds limit,
 // Returns the value of an option as a number. Throws UsageError.
 int64_t numberOption(const Context& context, const std::string& name, int64_t otherwise);
 std::optional<int64_t> parseInteger(std::string_view text);
-// Parses "512", "64m" or "64MiB". As in `docker run --memory`, all units are powers of 1,024.
-std::optional<int64_t> parseByteSize(std::string_view text);
-// Returns an exact size in the largest unit that divides it, such as "64MiB".
-std::string byteSizeText(uint64_t bytes);
 // Splits "KEY=VALUE". Throws UsageError.
 std::pair<std::string, std::string> splitPair(const std::string& text);
 

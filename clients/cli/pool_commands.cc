@@ -4,6 +4,7 @@
 #include <cmath>
 #include <ostream>
 
+#include "base/size.h"
 #include "clients/cli/provider_options.h"
 
 namespace cli {
@@ -63,7 +64,7 @@ std::string poolBody(const Context& context, base::JsonWriter& json) {
   if (context.has("cooldown")) json.member("Cooldown", context.value("cooldown"));
   if (context.has("node-cpus")) json.member("NodeNanoCPUs", nanoCpusOption(context));
   if (context.has("node-memory")) {
-    const std::optional<int64_t> bytes = parseByteSize(context.value("node-memory"));
+    const std::optional<int64_t> bytes = base::parseByteSize(context.value("node-memory"));
     if (!bytes) throw UsageError("--node-memory must be a size, such as 8g");
     json.member("NodeMemory", *bytes);
   }

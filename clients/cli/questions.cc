@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <ostream>
 
+#include "base/text.h"
 #include "clients/cli/prompts.h"
 
 namespace cli {
@@ -33,9 +34,11 @@ std::string answerHint(const Json& question) {
 bool looksLikeAnswer(const Json& question, const std::string& answer) {
   const std::string type = textOf(question, "Type");
   if (type == "boolean")
-    return std::ranges::count(Words{"y", "n", "yes", "no", "true", "false"}, lowerCase(answer)) > 0;
+    return std::ranges::count(Words{"y", "n", "yes", "no", "true", "false"},
+                              base::lowered(answer)) > 0;
   if (type == "enum")
-    return std::ranges::count(base::texts(question, "Options"), lowerCase(answer), lowerCase) > 0;
+    return std::ranges::count(base::texts(question, "Options"), base::lowered(answer),
+                              base::lowered) > 0;
   if (type == "hostname") return answer.find_first_of(" ,:/") == answer.npos;
   if (type != "int") return true;
   const std::optional<int64_t> number = parseInteger(answer);

@@ -4,6 +4,7 @@
 #include <ostream>
 
 #include "base/digest.h"
+#include "base/text.h"
 #include "clients/cli/browser.h"
 #include "clients/cli/certificates.h"
 #include "clients/cli/code_listener.h"
@@ -37,7 +38,7 @@ std::optional<std::string> establishTrust(Context& context, const SignInRequest&
               << "An admin sees the right one with: docker drover whoami\n";
   if (!hasTerminal() || context.has("password-stdin"))
     throw std::runtime_error("if the fingerprint is right, pass it with --ca-hash");
-  const std::string reply = lowerCase(askLine(context, "Is the fingerprint right? [y/N] "));
+  const std::string reply = base::lowered(askLine(context, "Is the fingerprint right? [y/N] "));
   if (reply != "y" && reply != "yes") throw std::runtime_error("canceled");
   return fingerprint;
 }

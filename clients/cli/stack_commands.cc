@@ -6,6 +6,7 @@
 #include <ostream>
 #include <set>
 
+#include "base/duration.h"
 #include "clients/cli/deployment.h"
 #include "clients/cli/process.h"
 #include "clients/cli/project_files.h"
@@ -142,7 +143,8 @@ int listStacks(Context& context) {
 }
 
 std::string revisionAge(const Json& revision) {
-  return ageOf(std::time(nullptr) - parseTimestamp(textOf(revision, "CreatedAt")).value_or(0));
+  return base::ageOf(std::time(nullptr) -
+                     base::parseTime(textOf(revision, "CreatedAt"), 0).value_or(0));
 }
 
 std::string revisionSource(const Json& revision) {

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cstdio>
 
+#include "base/size.h"
 #include "clients/cli/output.h"
 
 namespace cli {
@@ -24,9 +25,9 @@ Column decimalColumn(const char* header, const char* name, double factor, const 
 // Shows "FIRST / SECOND". A limit of 0 is none, and is left out.
 Column sizesColumn(const char* header, const char* first, const char* second, bool isLimit) {
   return {header, [=](const Json& item) {
-            std::string text = sizeOf(static_cast<uint64_t>(usageIn(item, first)));
+            std::string text = base::shortSize(static_cast<uint64_t>(usageIn(item, first)));
             const auto other = static_cast<uint64_t>(usageIn(item, second));
-            return isLimit && other == 0 ? text : text + " / " + sizeOf(other);
+            return isLimit && other == 0 ? text : text + " / " + base::shortSize(other);
           }};
 }
 

@@ -5,6 +5,8 @@
 #include <algorithm>
 #include <iostream>
 
+#include "base/duration.h"
+#include "base/size.h"
 #include "base/wall_clock.h"
 #include "clients/cli/jobs.h"
 
@@ -35,8 +37,8 @@ std::string snapshotPath(const SnapshotReference& reference) {
 
 std::function<std::string(const Json&)> timeAgoField(const char* name) {
   return [name](const Json& item) -> std::string {
-    const std::optional<int64_t> time = parseTimestamp(textOf(item, name));
-    return time ? ageOf(base::unixTime() - *time) + " ago" : "";
+    const std::optional<int64_t> time = base::parseTime(textOf(item, name), 0);
+    return time ? base::ageOf(base::unixTime() - *time) + " ago" : "";
   };
 }
 
@@ -46,7 +48,7 @@ std::string replicasWithAges(const Json& volume) {
     const Json& age = base::child(each, "AgeSeconds");
     const bool isSynced = age.IsInt64() && age.GetInt64() >= 0;
     replicas.push_back(textOf(each, "Node") + " (" +
-                       (isSynced ? ageOf(age.GetInt64()) : "not synced") + ")");
+                       (isSynced ? base::ageOf(age.GetInt64()) : "not synced") + ")");
   }
   return joined(replicas);
 }
@@ -111,7 +113,7 @@ int snapshotVolume(Context& context) {
 }
 
 std::string snapshotTime(const Json& snapshot) {
-  const std::optional<int64_t> time = parseTimestamp(textOf(snapshot, "Time"));
+  const std::optional<int64_t> time = base::parseTime(textOf(snapshot, "Time"), 0);
   return time ? dateOf(static_cast<uint64_t>(*time)) : "";
 }
 
@@ -129,7 +131,7 @@ int listSnapshots(Context& context) {
       {"ID", field("ID")},
       {"NAME", field("Name")},
       {"CREATED", snapshotTime},
-      {"SIZE", [](const Json& each) { return sizeOf(base::number(each, "Size")); }},
+      {"SIZE", [](const Json& each) { return base::shortSize(base::number(each, "Size")); }},
       {"NODES", field("Nodes")}};
   if (context.has("backups")) columns.push_back({"TARGETS", field("Targets")});
   columns.push_back(

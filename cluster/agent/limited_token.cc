@@ -35,8 +35,7 @@ std::string whyUnusable(const std::optional<LimitedToken>& token, int64_t now) {
   if (!token) return "the join token is not valid in this cluster, or was revoked" + remedy;
   if (token->usesLeft == 0) return "the join token has already been used" + remedy;
   if (now < token->expires) return {};
-  return "the join token expired at " +
-         base::rfc3339(std::chrono::seconds(token->expires)).substr(0, 19) + "Z" + remedy;
+  return "the join token expired at " + base::timeText(token->expires) + remedy;
 }
 
 }  // namespace cluster

@@ -5,9 +5,9 @@
 #include <optional>
 
 #include "base/digest.h"
+#include "base/text.h"
 #include "ingress/haproxy/haproxy_rules.h"
 #include "ingress/haproxy/request_paths.h"
-#include "labels/text.h"
 
 namespace ingress {
 namespace {
@@ -53,7 +53,7 @@ std::optional<std::string> wildcardPattern(std::string_view expression) {
     }
     domain += expression[0];
   }
-  return (isDeep ? "[^:]+" : "[^.:]+") + literalPattern(labels::lowered(domain));
+  return (isDeep ? "[^:]+" : "[^.:]+") + literalPattern(base::lowered(domain));
 }
 
 std::optional<std::string> hostPattern(const Matcher& matcher) {
@@ -61,7 +61,7 @@ std::optional<std::string> hostPattern(const Matcher& matcher) {
     return std::nullopt;
   if (matcher.isRegex) return wildcardPattern(matcher.value);
   if (matcher.value.find(':') != std::string::npos) return std::nullopt;
-  return literalPattern(labels::lowered(matcher.value));
+  return literalPattern(base::lowered(matcher.value));
 }
 
 std::optional<std::string> pathPattern(const Matcher& matcher) {

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/json.h"
+#include "base/text.h"
 #include "docker/mount_source.h"
 #include "ingress/routing/conditions.h"
 #include "labels/text.h"
@@ -71,7 +72,7 @@ std::set<std::string> proxyGuardsOf(std::string_view entry) {
   if (hasNginxProxyPasswords(json))
     guards.insert("the passwords in " + std::string(passwordDirectory));
   for (const labels::Part& word : labels::parts(base::text(json, "Command"), ' ')) {
-    const std::string option = labels::lowered(word.text);
+    const std::string option = base::lowered(word.text);
     if (option.starts_with("--entrypoints.") && namesEntryGuard(option))
       guards.insert("the option " + labels::shown(word.text));
   }

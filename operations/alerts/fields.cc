@@ -5,7 +5,7 @@
 
 #include "base/api_error.h"
 #include "base/digest.h"
-#include "labels/quantity.h"
+#include "base/duration.h"
 
 namespace alerts {
 
@@ -26,22 +26,11 @@ std::optional<std::string> textMember(const rapidjson::Value& json, const char* 
 
 std::optional<seconds> durationMember(const rapidjson::Value& json, const char* name) {
   if (base::child(json, name).IsNull()) return std::nullopt;
-  const auto duration = labels::parseLongDuration(base::text(json, name));
+  const auto duration = base::parseLongDuration(base::text(json, name));
   if (!duration || duration->count() < 0 || *duration > std::chrono::days(365))
     throw base::ApiError(
         400, std::string(name) + " must be a duration such as 30s, 5m or 2h, and at most 365d");
   return std::chrono::ceil<seconds>(*duration);
-}
-
-std::string durationText(seconds duration) {
-  constexpr std::pair<int64_t, char> units[] = {{3'600, 'h'}, {60, 'm'}, {1, 's'}};
-  std::string text;
-  int64_t rest = duration.count();
-  for (const auto& [length, unit] : units) {
-    if (rest >= length) text += std::to_string(rest / length) + unit;
-    rest %= length;
-  }
-  return text.empty() ? "0s" : text;
 }
 
 std::string boundedText(std::string text, size_t limit) {

@@ -19,9 +19,6 @@ rapidjson::Document parseRequest(std::string_view json);
 std::optional<std::string> textMember(const rapidjson::Value& json, const char* name);
 std::optional<seconds> durationMember(const rapidjson::Value& json, const char* name);
 
-// Returns "90s" as "1m30s".
-std::string durationText(seconds duration);
-
 // Returns the text on one line and cut to `limit` bytes, at the boundary of a character.
 std::string boundedText(std::string text, size_t limit);
 

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "base/api_error.h"
+#include "base/duration.h"
 #include "operations/alerts/filter.h"
 #include "operations/alerts/silence.h"
 
@@ -127,7 +128,7 @@ std::string descriptionOf(std::string_view name, const Rule& rule) {
 
 void writeRuleSettings(base::JsonWriter& json, const Rule& rule) {
   json.member("Enabled", rule.isEnabled).member("Metric", rule.metric).member("Above", rule.above);
-  json.member("For", durationText(rule.duration)).member("Filter", rule.filter);
+  json.member("For", base::durationText(rule.duration)).member("Filter", rule.filter);
 }
 
 }  // namespace

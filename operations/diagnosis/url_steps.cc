@@ -4,8 +4,9 @@
 
 #include <algorithm>
 
+#include "base/size.h"
+#include "base/text.h"
 #include "docker/query.h"
-#include "labels/quantity.h"
 #include "labels/text.h"
 
 namespace diagnosis {
@@ -106,7 +107,7 @@ Finding backendStep(const ingress::Route& route, const ingress::AllServed& conta
 
 std::optional<Url> parseUrl(std::string_view text) {
   Url url;
-  const std::string scheme = labels::lowered(text.substr(0, text.find("://")));
+  const std::string scheme = base::lowered(text.substr(0, text.find("://")));
   url.isTls = scheme == "https";
   if ((!url.isTls && scheme != "http") || text.size() < scheme.size() + 3 || text.size() > maxUrl ||
       labels::hasControls(text))
@@ -121,13 +122,13 @@ std::optional<Url> parseUrl(std::string_view text) {
   host.remove_prefix(host.rfind('@') + 1);
   url.port = url.isTls ? 443 : 80;
   if (const size_t colon = host.rfind(':'); colon != host.npos && !host.ends_with(']')) {
-    const uint64_t port = labels::parseCount(host.substr(colon + 1)).value_or(0);
+    const uint64_t port = base::parseCount(host.substr(colon + 1)).value_or(0);
     if (port == 0 || port > UINT16_MAX) return std::nullopt;
     url.port = static_cast<uint16_t>(port);
     host = host.substr(0, colon);
   }
   if (host.starts_with('[') && host.ends_with(']')) host = host.substr(1, host.size() - 2);
-  url.host = labels::lowered(host);
+  url.host = base::lowered(host);
   if (url.host.empty() || url.host.find(' ') != url.host.npos) return std::nullopt;
   return url;
 }

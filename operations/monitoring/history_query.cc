@@ -4,7 +4,7 @@
 #include <span>
 
 #include "base/api_error.h"
-#include "labels/quantity.h"
+#include "base/duration.h"
 
 namespace monitoring {
 namespace {
@@ -86,7 +86,7 @@ HistoryQuery parseSelection(const docker::Query& query) {
 int64_t timeParameter(const docker::Query& query, const std::string& name, int64_t now,
                       int64_t otherwise) {
   const std::string text = query.value(name);
-  const std::optional<int64_t> time = text.empty() ? otherwise : labels::parseTime(text, now);
+  const std::optional<int64_t> time = text.empty() ? otherwise : base::parseTime(text, now);
   if (!time)
     rejectQuery("invalid " + name + " \"" + text +
                 "\": use Unix seconds, a date, or a duration such as 30m");
@@ -106,7 +106,7 @@ int64_t stepParameter(const docker::Query& query) {
   const std::string text = query.value("step");
   if (text.find_first_not_of("0123456789") == text.npos)
     return numberParameter(query, "step", 0, maxStep);
-  const std::optional<std::chrono::milliseconds> step = labels::parseLongDuration(text);
+  const std::optional<std::chrono::milliseconds> step = base::parseLongDuration(text);
   if (!step) rejectQuery("invalid step \"" + text + "\": use seconds, or a duration such as 5m");
   return std::min<int64_t>(step->count() / 1000, maxStep);
 }

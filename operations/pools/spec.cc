@@ -3,10 +3,10 @@
 #include <algorithm>
 
 #include "base/api_error.h"
+#include "base/duration.h"
 #include "base/utf8.h"
 #include "cluster/environment.h"
 #include "labels/node_rules.h"
-#include "labels/quantity.h"
 #include "labels/text.h"
 
 namespace pools {
@@ -113,7 +113,7 @@ bool isPoolName(std::string_view name) {
 }  // namespace
 
 int64_t Spec::cooldownSeconds() const {
-  const std::optional<std::chrono::milliseconds> parsed = labels::parseLongDuration(cooldown);
+  const std::optional<std::chrono::milliseconds> parsed = base::parseLongDuration(cooldown);
   return parsed ? std::chrono::floor<std::chrono::seconds>(*parsed).count() : 0;
 }
 

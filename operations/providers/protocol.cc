@@ -5,6 +5,7 @@
 
 #include "base/api_error.h"
 #include "base/sandbox.h"
+#include "base/text.h"
 #include "base/utf8.h"
 #include "labels/text.h"
 
@@ -26,7 +27,7 @@ bool isNameOf(std::string_view name, std::string_view punctuation) {
 
 // Options are shown to everyone who can read the pool or the zone.
 bool isCredentialName(const std::string& option) {
-  std::string name = labels::lowered(option);
+  std::string name = base::lowered(option);
   std::erase_if(name, [](char each) { return each == '-' || each == '_'; });
   const auto endsWith = [&name](std::string_view end) { return name.ends_with(end); };
   return std::ranges::any_of(

@@ -9,6 +9,7 @@
 
 #include "base/api_error.h"
 #include "base/base64.h"
+#include "base/text.h"
 #include "labels/text.h"
 
 namespace zones {
@@ -36,7 +37,7 @@ std::string bytesOf(const ldns_rdf* field) {
 }
 
 std::string nameOf(const ldns_rdf* field) {
-  std::string name = labels::lowered(takeText(ldns_rdf2str(field)));
+  std::string name = base::lowered(takeText(ldns_rdf2str(field)));
   if (name.ends_with('.')) name.pop_back();
   return name;
 }
@@ -160,7 +161,7 @@ TsigKey parseTsigKey(std::string_view text) {
     throw base::ApiError(400,
                          "the secret is not a TSIG key; store the output of tsig-keygen or keymgr "
                          "-t, or ALGORITHM:NAME:SECRET");
-  key.algorithm = labels::lowered(key.algorithm);
+  key.algorithm = base::lowered(key.algorithm);
   if (key.algorithm == "hmac-md5") key.algorithm += ".sig-alg.reg.int";
   return key;
 }

@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
+#include "base/size.h"
 #include "base/status.h"
-#include "labels/quantity.h"
 
 namespace zones {
 namespace {
@@ -15,7 +15,7 @@ std::pair<std::string, uint16_t> hostAndPort(std::string address) {
   std::optional<uint64_t> port = 53;
   const size_t colon = address.rfind(':');
   if (std::ranges::count(address, ':') == 1 || address.find("]:") != std::string::npos) {
-    port = labels::parseCount(address.substr(colon + 1));
+    port = base::parseCount(address.substr(colon + 1));
     address.resize(colon);
   }
   if (!port || *port == 0 || *port > UINT16_MAX)

@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "base/api_error.h"
-#include "labels/text.h"
+#include "base/text.h"
 
 namespace zones {
 
@@ -44,7 +44,7 @@ RecordSets readRecords(const rapidjson::Value& object) {
   RecordSets sets;
   for (const rapidjson::Value& each : base::elements(object, "Records")) {
     const std::vector<std::string> values = base::texts(each, "Values");
-    RecordSet set{labels::lowered(base::text(each, "Name")),
+    RecordSet set{base::lowered(base::text(each, "Name")),
                   std::string(base::text(each, "Type")),
                   static_cast<uint32_t>(base::number(each, "TTL")),
                   {values.begin(), values.end()},

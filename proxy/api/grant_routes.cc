@@ -7,6 +7,7 @@
 #include "access/signin/invitation.h"
 #include "base/api_error.h"
 #include "base/json.h"
+#include "base/rfc3339.h"
 #include "base/wall_clock.h"
 #include "workloads/services/webhooks/webhook.h"
 
@@ -44,12 +45,12 @@ std::vector<ListedGrant> grantsOf(const auth::Site& site, const catalog::ApiRequ
     all.push_back({"role", each->id, directory.displayName(each->subject),
                    auth::environmentName(directory, each->environment),
                    std::string(auth::nameOf(each->role)), each->createdBy,
-                   auth::timeText(each->created)});
+                   base::timeText(each->created)});
   for (const auth::IssuedCredential* each : grants.credentials)
     all.push_back({"credential", each->id,
                    "user:" + directory.displayName(*directory.user(each->user)),
                    auth::environmentName(directory, each->environment), "", each->createdBy,
-                   auth::timeText(each->created), each->expires});
+                   base::timeText(each->created), each->expires});
   for (const auto& [id, each] : site.store.list(signin::invitationKind)) {
     // One whose sender has lost the role could be used again if the sender got it back.
     const bool isOpen =
@@ -57,7 +58,7 @@ std::vector<ListedGrant> grantsOf(const auth::Site& site, const catalog::ApiRequ
     if (isOpen && !each.isForPassword() && grants.includes(each.createdBy, each.environment))
       all.push_back({"invitation", id, "", auth::environmentName(directory, each.environment),
                      std::string(auth::nameOf(each.role)), each.createdBy,
-                     auth::timeText(each.created)});
+                     base::timeText(each.created)});
   }
   addWebhooks(site, grants, all);
   // A misspelled name must not look like a user who has granted nothing.

@@ -1,12 +1,12 @@
 #include "proxy/api/join_token_calls.h"
 
+#include "base/duration.h"
 #include "base/json.h"
 #include "base/wall_clock.h"
 #include "cluster/agent/environments.h"
 #include "cluster/catalog/join_tokens.h"
 #include "cluster/catalog/leadership.h"
 #include "labels/node_rules.h"
-#include "labels/quantity.h"
 
 namespace proxy {
 namespace {
@@ -22,7 +22,7 @@ cluster::LimitedToken requestedToken(std::string_view body, int64_t now) {
   };
   if (!json.IsObject()) reject("the body must be a JSON object");
   const std::optional<base::milliseconds> life =
-      labels::parseDuration(base::member(json, "ValidFor") ? base::text(json, "ValidFor") : "1h");
+      base::parseDuration(base::member(json, "ValidFor") ? base::text(json, "ValidFor") : "1h");
   if (!life || *life < std::chrono::seconds(1) || *life > longestTokenLife)
     reject("ValidFor must be a duration from 1s to 8760h, such as \"30m\"");
   cluster::LimitedToken token;

@@ -1,8 +1,8 @@
 #include "proxy/api/log_calls.h"
 
 #include "base/api_error.h"
+#include "base/duration.h"
 #include "base/url.h"
-#include "labels/quantity.h"
 
 namespace proxy {
 namespace {
@@ -43,8 +43,7 @@ base::Task<> LogCalls::logs(Exchange& exchange, RouteMatch match) {
   if (query.value("tail") != "all" && !query.number("tail"))
     throw base::ApiError(400, "the parameter tail must be a number or \"all\"");
   if (query.has("since")) {
-    const std::optional<int64_t> since =
-        labels::parseTime(query.value("since"), std::time(nullptr));
+    const std::optional<int64_t> since = base::parseTime(query.value("since"), std::time(nullptr));
     if (!since)
       throw base::ApiError(400, "the parameter since must be a time or a duration, such as 30m");
     query.erase("since");

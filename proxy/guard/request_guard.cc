@@ -7,13 +7,13 @@
 #include "base/json.h"
 #include "base/offload.h"
 #include "base/scope_guard.h"
+#include "base/size.h"
+#include "base/text.h"
 #include "base/url.h"
 #include "cluster/catalog/unprotected.h"
 #include "docker/heads.h"
 #include "docker/image_reference.h"
 #include "docker/query.h"
-#include "labels/quantity.h"
-#include "labels/text.h"
 #include "proxy/guard/audit_details.h"
 #include "proxy/guard/request_rewrite.h"
 #include "proxy/guard/response_blanking.h"
@@ -163,7 +163,7 @@ void RequestGuard::Members::checkRoute(const Exchange& exchange, const RouteMatc
       !allowlist::hasException(rules, "build"))
     throw base::ApiError(403, whyNoBuilds(rules));
   // The engine would take parameters from such a body.
-  const std::string type = labels::lowered(exchange.request().find("Content-Type").value_or(""));
+  const std::string type = base::lowered(exchange.request().find("Content-Type").value_or(""));
   if (type.find("multipart/") != type.npos)
     throw base::ApiError(403, allowlist::refusalText(rules, "send a multipart body"));
 }
@@ -228,7 +228,7 @@ base::Task<> RequestGuard::Members::admitObject(allowlist::Body kind, const std:
     services.access.requireRoom({.objects = 1});
     co_return;
   }
-  const uint64_t copies = labels::parseCount(given[std::string(services::scaleLabel)]).value_or(1);
+  const uint64_t copies = base::parseCount(given[std::string(services::scaleLabel)]).value_or(1);
   services::ServiceAccess::Usage growth;
   growth.containers = static_cast<int64_t>(std::clamp<uint64_t>(copies, 1, UINT32_MAX));
   // A storage label of the container, its image or its mount makes a volume an object.

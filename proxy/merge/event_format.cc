@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <vector>
 
-#include "labels/quantity.h"
+#include "base/size.h"
 #include "labels/text.h"
 
 namespace proxy {
@@ -22,8 +22,7 @@ std::string_view eventMediaType(std::string_view accept, std::string_view otherw
     const std::vector<labels::Part> parts = labels::parts(range.text, ';');
     double weight = 1;
     for (const labels::Part& each : parts) {
-      if (each.text.starts_with("q="))
-        weight = labels::parseNumber(each.text.substr(2)).value_or(0);
+      if (each.text.starts_with("q=")) weight = base::parseNumber(each.text.substr(2)).value_or(0);
     }
     for (std::string_view type : supported) {
       if (parts.empty() || !labels::equalIgnoringCase(parts.front().text, type) ||

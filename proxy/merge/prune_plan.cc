@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/duration.h"
 #include "base/json.h"
 #include "cluster/catalog/network_record.h"
 #include "docker/version.h"
@@ -33,7 +34,7 @@ base::Result<PruneRules> pruneRules(const docker::FilteredQuery& query, std::str
     if (filter.values.empty()) continue;
     const std::string& value = filter.values.front();
     const bool isSingle = filter.values.size() == 1;
-    const std::optional<int64_t> until = labels::parseTime(value, now);
+    const std::optional<int64_t> until = base::parseTime(value, now);
     if (filter.name == "label") {
       rules.required = filter.values;
     } else if (filter.name == "label!") {
@@ -98,7 +99,7 @@ std::map<std::string, std::string> prunableNetworks(std::string_view list,
     const std::map<std::string, std::string> given = base::textMap(each, "Labels");
     const std::string_view name = base::text(each, "Name");
     const int64_t created =
-        labels::parseTime(std::string(base::text(each, "Created")), 0).value_or(INT64_MAX);
+        base::parseTime(std::string(base::text(each, "Created")), 0).value_or(INT64_MAX);
     if (name != "bridge" && name != "host" && name != "none" && created <= rules.until &&
         !given.contains(std::string(catalog::networkPartLabel)) && passesPruneLabels(given, rules))
       found.emplace(base::text(each, "Id"), name);

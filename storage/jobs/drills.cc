@@ -1,5 +1,6 @@
 #include "storage/jobs/drills.h"
 
+#include "base/duration.h"
 #include "base/scope_guard.h"
 #include "base/wall_clock.h"
 #include "storage/jobs/groups.h"
@@ -144,7 +145,7 @@ class Drill {
       if (site_.context.loop.now() + probeEvery >= until)
         throw std::runtime_error(std::string(subject)
                                      .append(" did not pass its test within ")
-                                     .append(shortDuration(probe_.timeout))
+                                     .append(base::shortDuration(probe_.timeout))
                                      .append(": ") +
                                  error);
       co_await base::sleepFor(site_.context.loop, probeEvery);

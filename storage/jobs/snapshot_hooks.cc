@@ -3,6 +3,7 @@
 #include <filesystem>
 #include <fstream>
 
+#include "base/duration.h"
 #include "base/scope_guard.h"
 #include "storage/worker/markers.h"
 
@@ -68,7 +69,8 @@ base::Task<> SnapshotHooks::runHook(User user, bool isBefore) {
   Worker container{site_.context.nodeClient, user.node, user.id};
   const std::unique_ptr<Exec> exec = co_await Exec::start(std::move(container), std::move(command));
   exec->ignoreOutput();
-  exec->failAfter(hooks.timeout, hook + " did not finish within " + shortDuration(hooks.timeout));
+  exec->failAfter(hooks.timeout,
+                  hook + " did not finish within " + base::shortDuration(hooks.timeout));
   const uint64_t status = co_await exec->exitStatus();
   if (status != 0) throw std::runtime_error(hook + " exited with status " + std::to_string(status));
 }

@@ -3,6 +3,7 @@
 #include <filesystem>
 #include <fstream>
 
+#include "base/duration.h"
 #include "base/scope_guard.h"
 #include "storage/worker/markers.h"
 
@@ -114,7 +115,7 @@ base::Task<std::optional<milliseconds>> Writers::pauseOnce(std::vector<Volume> v
     co_return std::nullopt;
   }
   if (!took) {
-    why = std::string(pauseExceeded) + " (" + shortDuration(limit) +
+    why = std::string(pauseExceeded) + " (" + base::shortDuration(limit) +
           "). Without reflinks, every changed file is read during the pause: raise the limit, put "
           "Docker's data on XFS or btrfs, or write a dump in io.drover.snapshot.pre with "
           "io.drover.snapshot.consistency=none";

@@ -4,8 +4,8 @@
 #include <vector>
 
 #include "base/json.h"
+#include "base/size.h"
 #include "docker/internal_objects.h"
-#include "labels/quantity.h"
 #include "labels/text.h"
 
 // The record is a list such as "10-12,50-", whose last pause has not ended.
@@ -44,8 +44,8 @@ bool coversTime(std::string_view record, int64_t time) {
   return std::ranges::any_of(labels::parts(record), [time](const labels::Part& pause) {
     const std::vector<labels::Part> ends = labels::parts(pause.text, '-');
     const auto at = static_cast<uint64_t>(time);
-    return ends.size() == 2 && labels::parseCount(ends[0].text).value_or(UINT64_MAX) <= at &&
-           at <= labels::parseCount(ends[1].text).value_or(UINT64_MAX);
+    return ends.size() == 2 && base::parseCount(ends[0].text).value_or(UINT64_MAX) <= at &&
+           at <= base::parseCount(ends[1].text).value_or(UINT64_MAX);
   });
 }
 

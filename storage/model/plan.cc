@@ -213,15 +213,4 @@ milliseconds possibleLoss(milliseconds age, milliseconds lostFor, milliseconds f
   return std::max(age - lostFor, milliseconds(0)) + fenceAfter;
 }
 
-std::string shortDuration(milliseconds duration) {
-  const int64_t seconds = duration.count() / 1000;
-  auto inUnits = [](int64_t large, const char* unit, int64_t small, const char* smallUnit) {
-    return std::to_string(large) + unit + (small ? std::to_string(small) + smallUnit : "");
-  };
-  if (seconds == 0) return std::to_string(duration.count()) + "ms";
-  if (seconds < 60) return std::to_string(seconds) + "s";
-  if (seconds < 3600) return inUnits(seconds / 60, "m", seconds < 600 ? seconds % 60 : 0, "s");
-  return inUnits(seconds / 3600, "h", seconds / 60 % 60, "m");
-}
-
 }  // namespace storage

@@ -87,7 +87,5 @@ void markRemoved(Volume& volume, int64_t now);
 
 // Returns for how long the volume can have taken writes that a replica of this age lacks.
 milliseconds possibleLoss(milliseconds age, milliseconds lostFor, milliseconds fenceAfter);
-// Returns "45s", "12m" or "3h20m".
-std::string shortDuration(milliseconds duration);
 
 }  // namespace storage

@@ -5,7 +5,7 @@
 
 #include "base/api_error.h"
 #include "base/json.h"
-#include "labels/quantity.h"
+#include "base/size.h"
 
 namespace storage {
 namespace {
@@ -19,7 +19,7 @@ Snapshot taggedSnapshot(const std::vector<std::string>& tags) {
     if (tag.starts_with("with=")) snapshot.with.push_back(tag.substr(5));
     if (tag.starts_with("at="))
       snapshot.timeMs =
-          static_cast<int64_t>(std::min(labels::parseCount(tag.substr(3)).value_or(0), latestMs));
+          static_cast<int64_t>(std::min(base::parseCount(tag.substr(3)).value_or(0), latestMs));
     snapshot.isDiverged = snapshot.isDiverged || tag == "diverged";
     snapshot.isManual = snapshot.isManual || tag == "manual";
   }

@@ -6,7 +6,8 @@
 #include <set>
 
 #include "base/api_error.h"
-#include "labels/quantity.h"
+#include "base/size.h"
+#include "base/text.h"
 #include "labels/text.h"
 #include "storage/model/snapshot.h"
 
@@ -35,7 +36,7 @@ std::string normalizedText(std::string_view text) {
 }
 
 std::string checkedUrl(std::string_view given) {
-  std::string url(labels::trimmed(given));
+  std::string url(base::trimmed(given));
   while (url.size() > 1 && url.back() == '/') url.pop_back();
   if (url.size() > 1024 || labels::hasControls(url)) refuseTarget("the URL is not valid");
   if (url.starts_with('/')) {
@@ -71,12 +72,12 @@ std::string checkedUrl(std::string_view given) {
 std::string_view assignedValue(std::string_view text) {
   if (text.starts_with('"') || text.starts_with('\'')) {
     const size_t end = text.find(text.front(), 1);
-    const std::string_view rest = end == text.npos ? text : labels::trimmed(text.substr(end + 1));
+    const std::string_view rest = end == text.npos ? text : base::trimmed(text.substr(end + 1));
     if (rest.empty() || rest.starts_with('#')) return text.substr(1, end - 1);
     if (text.size() > 1 && text.back() == text.front()) return text.substr(1, text.size() - 2);
     return text;
   }
-  return labels::trimmed(text.substr(0, std::min(text.find(" #"), text.find("\t#"))));
+  return base::trimmed(text.substr(0, std::min(text.find(" #"), text.find("\t#"))));
 }
 
 // Accepts a shell's environment file, and a profile of ~/.aws/credentials.
@@ -89,7 +90,7 @@ std::map<std::string, std::string> readCredentials(const std::string& text) {
     if (line.empty() || std::string_view("#;[").find(line.front()) != line.npos) continue;
     if (line.starts_with("export ")) line.remove_prefix(7);
     const size_t equals = line.find('=');
-    std::string_view given = labels::trimmed(line.substr(0, equals));
+    std::string_view given = base::trimmed(line.substr(0, equals));
     if (labels::equalIgnoringCase(given, "region") || given == "AWS_REGION")
       given = "AWS_DEFAULT_REGION";
     const auto* name = std::ranges::find_if(
@@ -97,7 +98,7 @@ std::map<std::string, std::string> readCredentials(const std::string& text) {
     if (equals == line.npos || name == credentialNames.end())
       refuseTarget(where + "must be NAME=VALUE, where NAME is " +
                    labels::alternatives({credentialNames.begin(), credentialNames.end()}));
-    const std::string_view value = assignedValue(labels::trimmed(line.substr(equals + 1)));
+    const std::string_view value = assignedValue(base::trimmed(line.substr(equals + 1)));
     if (!environment.emplace(*name, value).second)
       refuseTarget(where + "repeats " + *name + "; pass only one profile");
   }
@@ -127,7 +128,7 @@ void checkOption(const std::string& name, const std::string& value) {
     refuseTarget("an option must be " + labels::alternatives({all.begin(), all.end()}));
   }
   const bool isNumber = isLimit || name.ends_with(".connections");
-  const uint64_t number = labels::parseCount(value).value_or(0);
+  const uint64_t number = base::parseCount(value).value_or(0);
   if (isNumber ? number == 0 || number > INT32_MAX : !isPlainName(value))
     refuseTarget("the option " + name + " needs " + (isNumber ? "a positive number" : "one word") +
                  (isLimit ? " of KiB per second" : ""));

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/text.h"
 #include "labels/text.h"
 
 namespace storage {
@@ -52,7 +53,7 @@ std::string ExecOutput::push(std::string_view bytes) {
 }
 
 void ExecOutput::takeLine(std::string_view line) {
-  line = labels::trimmed(line);
+  line = base::trimmed(line);
   if (line.starts_with("@error ")) {
     error = line.substr(7);
   } else if (line.starts_with('@') && reports.size() < maxReports) {

@@ -3,14 +3,14 @@
 #include <string>
 #include <string_view>
 
-#include "labels/text.h"
+#include "base/text.h"
 #include "proxy/merge/event_format.h"
 #include "test/fuzz/feed.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   const std::string_view bytes(reinterpret_cast<const char*>(data), size);
   const std::string_view type = proxy::eventMediaType(bytes, "");
-  fuzz::require(labels::lowered(bytes).find(type) != std::string::npos);
+  fuzz::require(base::lowered(bytes).find(type) != std::string::npos);
   fuzz::require(proxy::encodeEvents(std::string(bytes), type).size() >= size);
   return 0;
 }

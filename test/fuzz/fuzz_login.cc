@@ -2,6 +2,7 @@
 
 #include <string>
 
+#include "base/size.h"
 #include "clients/cli/docker_config.h"
 #include "clients/cli/login_contexts.h"
 #include "clients/cli/login_link.h"
@@ -22,7 +23,7 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   }
   if (const auto login = cli::parseLoginDescription(text))
     fuzz::require(cli::describeLogin(*login) == text);
-  if (const auto bytes = cli::parseByteSize(text))
-    fuzz::require(cli::parseByteSize(cli::byteSizeText(static_cast<uint64_t>(*bytes))) == bytes);
+  if (const auto bytes = base::parseByteSize(text))
+    fuzz::require(base::parseByteSize(base::byteSizeText(static_cast<uint64_t>(*bytes))) == bytes);
   return 0;
 }

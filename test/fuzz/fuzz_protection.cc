@@ -2,10 +2,10 @@
 
 #include <string>
 
+#include "base/duration.h"
 #include "base/json.h"
 #include "cluster/agent/limited_token.h"
 #include "docker/protection.h"
-#include "labels/quantity.h"
 #include "proxy/merge/prune_plan.h"
 #include "test/fuzz/feed.h"
 
@@ -16,7 +16,7 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   if (base::parseJson(text).IsObject() && text.find_first_of(" \t\r\n") == text.npos)
     fuzz::require(base::parseJson(shown).IsObject());
 
-  labels::parseTime(text, 1769860800);
+  base::parseTime(text, 1769860800);
   if (const std::optional<docker::FilteredQuery> query = docker::parseFilteredQuery(text)) {
     for (const char* kind : {"containers", "volumes"}) {
       const auto rules = proxy::pruneRules(*query, kind, "1.44", 0);

@@ -5,14 +5,14 @@
 #include <algorithm>
 #include <string>
 
+#include "base/duration.h"
 #include "labels/problem.h"
-#include "labels/quantity.h"
 #include "test/texts.h"
 
 namespace {
 
 int64_t utcSeconds(const std::string& time) {
-  return labels::parseTime(time + "Z", 0).value();
+  return base::parseTime(time + "Z", 0).value();
 }
 
 template <class T>

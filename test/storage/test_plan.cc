@@ -1,5 +1,6 @@
 // The choice of replicas, and the edits that change a volume's home.
 
+#include "base/duration.h"
 #include "storage/model/plan.h"
 
 #include <criterion/criterion.h>
@@ -102,7 +103,7 @@ Test(storage_plan, a_confirmation_by_the_home_defeats_a_failover) {
 
 Test(storage_plan, the_loss_ends_when_the_lost_home_has_stopped_its_containers) {
   cr_expect(possibleLoss(80s, 20s, 10s) == 70s);
-  cr_expect(shortDuration(12min + 7s) == "12m" && shortDuration(75s) == "1m15s");
+  cr_expect(base::shortDuration(12min + 7s) == "12m" && base::shortDuration(75s) == "1m15s");
 }
 
 Test(storage_plan, a_revoked_handover_outranks_the_fence_of_a_volume_that_has_not_followed) {

@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/duration.h"
 #include "base/offload.h"
 #include "base/wall_clock.h"
-#include "labels/quantity.h"
 
 namespace apps {
 namespace {
@@ -28,7 +28,7 @@ PortProbes::PortProbes(const catalog::Runtime& runtime, const services::ServiceD
 std::vector<PortProbes::Listener> PortProbes::listenersOf(const services::Service& service) const {
   if (service.ports.empty() || !ports_.isOn()) return {};
   const services::Instant updated =
-      std::chrono::seconds(labels::parseTime(service.updated, 0).value_or(0));
+      std::chrono::seconds(base::parseTime(service.updated, 0).value_or(0));
   const std::set<std::string> lost = directory_.lostNodes();
   std::vector<Listener> listeners;
   for (const auto& [id, task] : directory_.tasksOf(service.id)) {

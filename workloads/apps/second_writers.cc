@@ -4,10 +4,10 @@
 #include <vector>
 
 #include "base/api_error.h"
+#include "base/text.h"
 #include "cluster/catalog/container_spec.h"
 #include "docker/mount_source.h"
 #include "labels/routes.h"
-#include "labels/text.h"
 #include "workloads/apps/model/json_edit.h"
 #include "workloads/apps/model/stopping.h"
 #include "workloads/services/spec/spec_json.h"
@@ -140,7 +140,7 @@ Writer ClusterContainers::writerOf(const ContainerEntry& container) const {
 
 Writer ClusterContainers::onNode(Writer writer, const cluster::NodeId& id) const {
   for (const cluster::Node& node : nodes.nodes()) {
-    if (node.id == id) writer.node = {std::string(id.text()), labels::lowered(node.name)};
+    if (node.id == id) writer.node = {std::string(id.text()), base::lowered(node.name)};
   }
   return writer;
 }

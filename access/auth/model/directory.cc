@@ -255,9 +255,7 @@ std::string Directory::whyInvalid(const Credential& credential, int64_t now) con
     return "the user " + displayName(*owner) + " is disabled, and this " +
            std::string(nameOf(credential.kind)) + " was revoked; ask an admin";
   if (credential.epoch != owner->epoch || isRevoked(credential.id)) return refusal("was revoked");
-  if (now >= credential.expires)
-    return refusal("expired at " +
-                   base::rfc3339(std::chrono::seconds(credential.expires)).substr(0, 19) + "Z");
+  if (now >= credential.expires) return refusal("expired at " + base::timeText(credential.expires));
   return {};
 }
 

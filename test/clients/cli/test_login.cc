@@ -78,11 +78,3 @@ Test(docker_config, custom_headers_are_one_csv_record) {
   for (const char* text : {"A", "=1", " =1", "A=1,", "A=\"1\"", "\"A=1", "\"A=1\"B=2"})
     cr_expect_throw(cli::parseCustomHeaders(text), std::runtime_error, "%s", text);
 }
-
-Test(byte_sizes, units_are_powers_of_1024) {
-  for (const char* text : {"67108864", "65536k", "64m", "64MB", "64MiB"})
-    cr_expect(cli::parseByteSize(text) == 67'108'864, "%s", text);
-  for (const char* text : {"", "MiB", "-1", "1.5g", "1x", "1mi", "8388608t"})
-    cr_expect(!cli::parseByteSize(text), "%s", text);
-  cr_expect(cli::byteSizeText(67'108'864) == "64MiB" && cli::byteSizeText(1'025) == "1025B");
-}

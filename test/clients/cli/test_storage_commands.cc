@@ -119,15 +119,6 @@ Test(storage_commands, volumes_are_listed_with_ages) {
   cr_expect_eq(command.err, "WARNING: volume v: w\n");
 }
 
-Test(storage_commands, times_and_sizes_are_short) {
-  cr_expect(cli::parseTimestamp("2026-01-31T14:00:00.5+02:00") == 1'769'860'800);
-  cr_expect(!cli::parseTimestamp(""));
-  cr_expect_eq(cli::joined({cli::ageOf(-3), cli::ageOf(119), cli::ageOf(120), cli::ageOf(172'800)}),
-               "0s, 119s, 2m, 2d");
-  cr_expect_eq(cli::joined({cli::sizeOf(0), cli::sizeOf(999'999), cli::sizeOf(1'234'000'000)}),
-               "0B, 1MB, 1.23GB");
-}
-
 Test(storage_commands, an_export_fails_without_its_final_chunk) {
   const std::string start = "HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n3\r\ntar\r\n";
   const ScriptedCommand whole({"volume", "export", "v@s"}, {start + "0\r\n\r\n"});

@@ -2,7 +2,7 @@
 
 #include <re2/re2.h>
 
-#include "labels/text.h"
+#include "base/text.h"
 #include "workloads/apps/model/git_host.h"
 
 namespace apps {
@@ -18,9 +18,9 @@ base::Result<std::string> redirectedGitUrl(const std::string& url, const std::st
                         "the server redirects to a page that is not a repository; check the URL "
                         "and the secret");
   const std::string own = url.substr(0, url.find('/', std::string_view("https://").size()));
-  server = labels::lowered(server.empty() ? own : server);
+  server = base::lowered(server.empty() ? own : server);
   if (!server.starts_with("https://") ||
-      gitHostOf(server + "/") != gitHostOf(labels::lowered(own) + "/"))
+      gitHostOf(server + "/") != gitHostOf(base::lowered(own) + "/"))
     return base::Status(502, "the server redirects to another server, " + server + path +
                                  "; if you trust that one, use its URL");
   return own + path;

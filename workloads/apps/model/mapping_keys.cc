@@ -5,7 +5,7 @@
 #include <cmath>
 
 #include "base/api_error.h"
-#include "labels/quantity.h"
+#include "base/duration.h"
 #include "workloads/apps/model/mapping_parts.h"
 
 namespace apps {
@@ -184,7 +184,7 @@ void Section::copy(std::span<const KeyMapping> keys, JsonEdit& to) {
     } else if (form == KeyForm::number || form == KeyForm::count) {
       if (number(key) != 0 || form == KeyForm::count) to.setNumber(member, number(key));
     } else if (form == KeyForm::duration || form == KeyForm::delay) {
-      const auto time = labels::parseDuration(text(key));
+      const auto time = base::parseDuration(text(key));
       if (!time) refuse(std::string(key) + " must be a duration, such as 10s");
       if (time->count() != 0 || form == KeyForm::delay)
         to.setNumber(member, std::chrono::nanoseconds(*time).count());

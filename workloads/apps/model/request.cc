@@ -5,10 +5,11 @@
 #include <algorithm>
 
 #include "base/api_error.h"
+#include "base/duration.h"
+#include "base/size.h"
 #include "base/spelling.h"
 #include "base/utf8.h"
 #include "docker/file_tree.h"
-#include "labels/quantity.h"
 #include "labels/text.h"
 #include "workloads/apps/model/json_edit.h"
 
@@ -71,7 +72,7 @@ GitLink readGitLink(const Json& json, const std::string& author) {
   link.included = base::texts(json, "Include");
   link.author = author;
   if (const std::string_view poll = base::text(json, "Poll"); !poll.empty()) {
-    const auto interval = labels::parseLongDuration(poll == "off" ? "0" : poll);
+    const auto interval = base::parseLongDuration(poll == "off" ? "0" : poll);
     if (!interval || (interval->count() != 0 && *interval < std::chrono::seconds(5)))
       refuseRequest("Poll must be off, or a duration of at least 5s");
     link.poll = std::chrono::duration_cast<std::chrono::seconds>(*interval);
@@ -166,7 +167,7 @@ void readDeployBody(const Json& json, DeployRequest& request) {
 
 std::optional<uint64_t> revisionParameter(const docker::Query& query, const std::string& name) {
   if (query.value(name).empty()) return std::nullopt;
-  const std::optional<uint64_t> number = labels::parseCount(query.value(name));
+  const std::optional<uint64_t> number = base::parseCount(query.value(name));
   if (!number) refuseRequest(name + " must be the number of a revision");
   return number;
 }

@@ -5,8 +5,7 @@
 #include <algorithm>
 #include <tuple>
 
-#include "labels/quantity.h"
-#include "labels/text.h"
+#include "base/size.h"
 #include "workloads/apps/model/mapping_parts.h"
 #include "workloads/services/spec/task_files.h"
 
@@ -227,7 +226,7 @@ class ServiceMapper {
     if (policy.empty() || !spec_["TaskTemplate.RestartPolicy"].IsNull()) return;
     const Labels conditions{
         {"always", "any"}, {"unless-stopped", "any"}, {"on-failure", "on-failure"}, {"no", "none"}};
-    const std::optional<uint64_t> count = labels::parseCount(attempts.empty() ? "0" : attempts);
+    const std::optional<uint64_t> count = base::parseCount(attempts.empty() ? "0" : attempts);
     if (!conditions.contains(policy) || !count)
       service_.refuse("restart must be no, always, unless-stopped or on-failure[:COUNT]");
     spec_.setText("TaskTemplate.RestartPolicy.Condition", conditions.at(policy));

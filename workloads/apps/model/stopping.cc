@@ -1,6 +1,6 @@
 #include "workloads/apps/model/stopping.h"
 
-#include "labels/quantity.h"
+#include "base/size.h"
 #include "workloads/apps/model/json_edit.h"
 
 namespace apps {
@@ -42,7 +42,7 @@ std::string startedSpec(const std::string& text) {
   JsonEdit spec(text);
   Labels own = textMembers(spec["Labels"]);
   if (base::isZero(spec["Mode.Replicated"], "Replicas"))
-    spec.set("Mode.Replicated.Replicas", Json(labels::parseCount(own[stoppedLabel]).value_or(1)));
+    spec.set("Mode.Replicated.Replicas", Json(base::parseCount(own[stoppedLabel]).value_or(1)));
   own.erase(stoppedLabel);
   std::vector<std::string> constraints = base::texts(spec["TaskTemplate.Placement"], "Constraints");
   if (std::erase(constraints, stoppedConstraint) > 0)

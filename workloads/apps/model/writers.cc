@@ -2,9 +2,9 @@
 
 #include <algorithm>
 
+#include "base/text.h"
 #include "docker/compose_project.h"
 #include "docker/mount_source.h"
-#include "labels/text.h"
 #include "workloads/apps/model/json_edit.h"
 #include "workloads/apps/model/specs.h"
 #include "workloads/apps/model/stopping.h"
@@ -131,7 +131,7 @@ Writer writerOfService(const std::string& spec) {
                    plainText(json["TaskTemplate.ContainerSpec.Image"]));
   addMounts(writer, json["TaskTemplate.ContainerSpec.Mounts"]);
   for (const std::string& each : base::texts(json["TaskTemplate.Placement"], "Constraints")) {
-    const std::string rule = labels::lowered(replaced(each, " ", ""));
+    const std::string rule = base::lowered(replaced(each, " ", ""));
     if (rule.starts_with("node.hostname==") || rule.starts_with("node.id=="))
       writer.node.insert(rule.substr(rule.find("==") + 2));
   }

@@ -11,9 +11,9 @@
 #include "base/api_error.h"
 #include "base/base64.h"
 #include "base/spelling.h"
+#include "base/text.h"
 #include "base/utf8.h"
 #include "base/wall_clock.h"
-#include "labels/text.h"
 
 namespace templates {
 namespace {
@@ -31,7 +31,7 @@ std::optional<int64_t> parseAnswerInteger(std::string_view text) {
 }
 
 std::optional<bool> parseAnswerBoolean(std::string_view answer) {
-  const std::string text = labels::lowered(answer);
+  const std::string text = base::lowered(answer);
   for (const char* each : {"true", "yes", "y", "on", "1"}) {
     if (text == each) return true;
   }
@@ -271,8 +271,8 @@ std::string generateAnswer(const Question& question) {
 
 // Returns the option that differs from the answer only in case, if there is exactly one.
 std::string spelledAsOption(const Question& question, const std::string& answer) {
-  const std::string wanted = labels::lowered(answer);
-  auto matches = [&wanted](const std::string& option) { return labels::lowered(option) == wanted; };
+  const std::string wanted = base::lowered(answer);
+  auto matches = [&wanted](const std::string& option) { return base::lowered(option) == wanted; };
   if (std::ranges::count_if(question.options, matches) != 1) return answer;
   return *std::ranges::find_if(question.options, matches);
 }

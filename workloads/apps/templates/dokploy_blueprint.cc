@@ -1,6 +1,6 @@
 #include "workloads/apps/templates/dokploy_blueprint.h"
 
-#include "labels/text.h"
+#include "base/text.h"
 #include "workloads/apps/templates/importing.h"
 
 #include <re2/re2.h>
@@ -62,12 +62,12 @@ std::vector<Assignment> assignmentsOf(TomlView table) {
 
 // Dokploy writes the environment to a .env file, where quotes and comments are syntax.
 std::string dotEnvValue(std::string_view text) {
-  text = labels::trimmed(text);
+  text = base::trimmed(text);
   if (text.starts_with('"') || text.starts_with('\'')) {
     const size_t end = text.rfind(text.front());
     if (end > 0) return std::string(text.substr(1, end - 1));
   }
-  return std::string(labels::trimmed(text.substr(0, text.find(" #"))));
+  return std::string(base::trimmed(text.substr(0, text.find(" #"))));
 }
 
 // `env` is a table, or an array of tables and NAME=VALUE lines.
@@ -75,11 +75,11 @@ std::vector<Assignment> environmentOf(TomlView env) {
   std::vector<Assignment> environment = assignmentsOf(env);
   for (const TomlView element : elementsOf(env)) {
     for (Assignment& each : assignmentsOf(element)) environment.push_back(std::move(each));
-    const std::string line(labels::trimmed(scalar(element)));
+    const std::string line(base::trimmed(scalar(element)));
     const size_t equals = line.find('=');
     if (equals == line.npos || line.starts_with('#')) continue;
     environment.push_back(
-        {std::string(labels::trimmed(line.substr(0, equals))), line.substr(equals + 1)});
+        {std::string(base::trimmed(line.substr(0, equals))), line.substr(equals + 1)});
   }
   for (Assignment& each : environment) each.value = dotEnvValue(each.value);
   return environment;

@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "base/api_error.h"
-#include "labels/text.h"
+#include "base/text.h"
 
 namespace templates::importing {
 
@@ -44,7 +44,7 @@ std::string templateName(std::string_view text) {
 
 Question textQuestion(std::string variable, std::string defaultAnswer) {
   Question question{.variable = std::move(variable), .defaultAnswer = std::move(defaultAnswer)};
-  const std::string name = labels::lowered(question.variable);
+  const std::string name = base::lowered(question.variable);
   bool isSecret = name.find("password") != name.npos || name.find("secret") != name.npos;
   for (const char* ending : {"pass", "passwd", "pwd", "token", "key"})
     isSecret = isSecret || name.ends_with(ending);

@@ -10,8 +10,9 @@
 #include "base/api_error.h"
 #include "base/base64.h"
 #include "base/sandbox.h"
+#include "base/size.h"
+#include "base/text.h"
 #include "base/text_file.h"
-#include "labels/quantity.h"
 #include "labels/text.h"
 #include "workloads/apps/model/git_host.h"
 #include "workloads/apps/model/git_redirect.h"
@@ -66,8 +67,7 @@ class GitSession {
     if (remote_.isSsh()) {
       config += "[core]\nsshCommand=" + sshCommand(secret) + pinnedSsh(address) + "\n";
     } else {
-      config +=
-          "[http]\n" + httpSettings(std::string(labels::trimmed(secret))) + pinnedHttp(address);
+      config += "[http]\n" + httpSettings(std::string(base::trimmed(secret))) + pinnedHttp(address);
     }
     environment_ = {"PATH=/usr/bin:/bin",
                     "HOME=" + directory_.path(),
@@ -232,7 +232,7 @@ base::Task<docker::Files> GitCommit::read(std::vector<std::string> paths) {
   std::string_view rest = output;
   for (std::string& each : paths) {
     const size_t end = rest.find('\n');
-    const std::optional<uint64_t> size = labels::parseCount(rest.substr(0, end));
+    const std::optional<uint64_t> size = base::parseCount(rest.substr(0, end));
     if (end == rest.npos || !size || rest.size() < end + *size + 2)
       throw base::ApiError(502, "Git did not return the file " + each);
     files.emplace(std::move(each), rest.substr(end + 1, *size));
@@ -303,7 +303,7 @@ base::Task<GitCommit> Git::fetch(GitRemote remote, std::string id) {
                       : mode == "120000" ? Kind::link
                       : mode == "160000" ? Kind::submodule
                                          : Kind::file;
-    const size_t bytes = labels::parseCount(size).value_or(0);
+    const size_t bytes = base::parseCount(size).value_or(0);
     commit.entries_[path] = {kind, blob, bytes};
     if (kind <= Kind::program) commit.files_.push_back({path, bytes});
     if (kind == Kind::link) links.push_back(path);

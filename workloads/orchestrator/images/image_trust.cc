@@ -6,6 +6,7 @@
 #include "access/allowlist/containers.h"
 #include "access/allowlist/inspections.h"
 #include "base/json.h"
+#include "base/text.h"
 #include "base/url.h"
 #include "cluster/catalog/node_client.h"
 #include "cluster/catalog/unprotected.h"
@@ -17,7 +18,6 @@
 #include "docker/pseudo_image.h"
 #include "docker/registry_auth.h"
 #include "labels/keys.h"
-#include "labels/text.h"
 #include "workloads/orchestrator/images/admin_images.h"
 #include "workloads/orchestrator/images/image_rules.h"
 
@@ -257,7 +257,7 @@ base::Task<base::Status> ImageTrust::pin(docker::CreateRequest& request, Choice 
   useKnownImageId(request, id);
   if (choice.trustsLabels) co_return base::Status();
   const auto isRouteLabel = [](const auto& each) {
-    return labels::targetOf(labels::lowered(each.first)) == labels::Target::route;
+    return labels::targetOf(base::lowered(each.first)) == labels::Target::route;
   };
   if (std::ranges::any_of(inheritedLabels(reply.body, request), isRouteLabel) ||
       std::ranges::any_of(base::texts(base::child(base::parseJson(reply.body), "Config"), "Env"),

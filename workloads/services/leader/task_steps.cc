@@ -6,12 +6,12 @@
 #include <utility>
 
 #include "base/json.h"
+#include "base/text.h"
 #include "docker/member_mark.h"
 #include "docker/mount_source.h"
 #include "docker/protection.h"
 #include "docker/status_text.h"
 #include "labels/keys.h"
-#include "labels/text.h"
 #include "workloads/services/leader/container_end.h"
 #include "workloads/services/node/task_containers.h"
 #include "workloads/services/node/task_user.h"
@@ -54,7 +54,7 @@ std::string withAccessMarks(std::string body, const Service& service, const Task
   if (isRestricted && !docker::isWrittenByMember(request))
     request.setLabel(docker::authorLabel, docker::memberSpecAuthor);
   const auto isRouteLabel = [](const auto& each) {
-    const labels::Target target = labels::targetOf(labels::lowered(each.first));
+    const labels::Target target = labels::targetOf(base::lowered(each.first));
     return target == labels::Target::route || target == labels::Target::request;
   };
   if (service.hasMemberRoutes() && (body.find("VIRTUAL_HOST") != std::string::npos ||

@@ -3,14 +3,14 @@
 #include <algorithm>
 #include <charconv>
 
-#include "labels/quantity.h"
+#include "base/size.h"
 #include "labels/text.h"
 
 namespace services {
 namespace {
 
 std::optional<uint32_t> parseUserId(std::string_view text) {
-  const std::optional<uint64_t> number = labels::parseCount(text);
+  const std::optional<uint64_t> number = base::parseCount(text);
   if (!number || *number > INT32_MAX) return std::nullopt;
   return static_cast<uint32_t>(*number);
 }

@@ -6,12 +6,12 @@
 #include <string_view>
 
 #include "base/spelling.h"
+#include "base/text.h"
 #include "labels/decode.h"
 #include "labels/keys.h"
 #include "labels/protected_label.h"
 #include "labels/routes.h"
 #include "labels/storage_policy.h"
-#include "labels/text.h"
 
 namespace services {
 namespace {
@@ -43,7 +43,7 @@ std::string serviceLabelError(const std::string& key, const std::string& value) 
     const labels::Decoded decoded = labels::decode(labels::Labels{{key, value}});
     return decoded.problem ? decoded.problem->message() : std::string();
   }
-  const std::string lowerKey = labels::lowered(key);
+  const std::string lowerKey = base::lowered(key);
   if (!lowerKey.starts_with(droverPrefix) || isContainerKey(key) ||
       std::ranges::count(serviceOnlyKeys, key) > 0)
     return {};

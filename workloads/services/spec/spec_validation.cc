@@ -7,9 +7,9 @@
 #include <set>
 #include <utility>
 
+#include "base/duration.h"
 #include "docker/image_reference.h"
 #include "labels/protection_labels.h"
-#include "labels/quantity.h"
 #include "workloads/services/spec/constraint.h"
 #include "workloads/services/spec/predefined_networks.h"
 #include "workloads/services/spec/rpc_error.h"
@@ -127,7 +127,7 @@ std::string hostNetworkFault(const Spec& spec) {
 std::string labelsFault(const Value& own, const Spec& spec) {
   for (const char* key : {"io.drover.update.keep", "io.drover.upgrade.keep",
                           "io.drover.update.deadline", "io.drover.rebalance.after"}) {
-    if (isGiven(own, key) && !labels::parseDuration(text(own, key)))
+    if (isGiven(own, key) && !base::parseDuration(text(own, key)))
       return std::string("label ") + key + " must be a duration, such as 5m or 24h";
   }
   if (spec.leastReplicas == UINT64_MAX && isGiven(own, "io.drover.scale.min"))

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/text.h"
 #include "docker/mount_source.h"
 #include "labels/storage_policy.h"
 #include "labels/text.h"
@@ -72,7 +73,7 @@ TaskVolumes volumesOf(const Service& service, const Task& task) {
       volumes.single.push_back(expand(base::text(mount, "Source"), values).text);
   });
   for (const rapidjson::Value* given : {&part(container, "Labels"), &part(spec, "Labels")}) {
-    const std::string_view choice = labels::trimmed(base::text(*given, "io.drover.volumes"));
+    const std::string_view choice = base::trimmed(base::text(*given, "io.drover.volumes"));
     volumes.mayStartEmpty = volumes.mayStartEmpty || labels::equalIgnoringCase(choice, "empty");
   }
   return volumes;

@@ -7,8 +7,8 @@
 #include <utility>
 
 #include "base/api_error.h"
-#include "labels/quantity.h"
-#include "labels/text.h"
+#include "base/size.h"
+#include "base/text.h"
 
 namespace services {
 namespace {
@@ -37,16 +37,16 @@ HoldersByPort holdersOf(const ProtectedPorts& ports) {
 void addHostPort(std::vector<labels::PortRequest>& ports, std::string_view port,
                  std::string_view containerPort) {
   const size_t dash = port.find('-'), slash = containerPort.find('/');
-  const uint64_t first = labels::parseCount(port.substr(0, dash)).value_or(0);
+  const uint64_t first = base::parseCount(port.substr(0, dash)).value_or(0);
   const uint64_t last =
-      dash == port.npos ? first : labels::parseCount(port.substr(dash + 1)).value_or(0);
+      dash == port.npos ? first : base::parseCount(port.substr(dash + 1)).value_or(0);
   if (last == 0 || first > last || last > UINT16_MAX) return;
   labels::PortRequest& added = ports.emplace_back();
   added.first = static_cast<uint16_t>(first);
   added.last = static_cast<uint16_t>(last);
   const std::string_view protocol =
       slash == containerPort.npos ? "" : containerPort.substr(slash + 1);
-  added.protocol = labels::findProtocol(labels::lowered(protocol.substr(0, protocol.find('/'))))
+  added.protocol = labels::findProtocol(base::lowered(protocol.substr(0, protocol.find('/'))))
                        .value_or(labels::Protocol::tcp);
 }
 

@@ -10,6 +10,7 @@
 #include "base/base64.h"
 #include "base/command.h"
 #include "base/response_text.h"
+#include "base/text.h"
 #include "base/url.h"
 #include "docker/registry_auth.h"
 #include "labels/text.h"
@@ -70,7 +71,7 @@ std::string authorize(RegistryResponse& response, const docker::ImageReference& 
     basic =
         "Basic " + base::toBase64(basic.append(":").append(base::text(credentials, "password")));
   const std::string challenge(base::printedHeader(response.head, "WWW-Authenticate"));
-  if (!labels::lowered(challenge).starts_with("bearer")) return basic;
+  if (!base::lowered(challenge).starts_with("bearer")) return basic;
   RegistryRequest request{challengeParameter(challenge, "realm"), false, {}, !isInsecure};
   // The request carries the password.
   if (!request.url.starts_with("https://") && !(isInsecure && request.url.starts_with("http://")))
