@@ -1,63 +1,102 @@
 #include "base/yaml_writer.h"
 
+#include <yaml.h>
+
 #include <algorithm>
 #include <cctype>
+#include <stdexcept>
+
+#include "base/base64.h"
+#include "base/text.h"
 
 namespace base {
 namespace {
 
-// JSON's notation for scalars and empty collections is also YAML's.
-std::string yamlScalar(const rapidjson::Value& json) {
-  if (json.IsString()) {
-    const std::string_view text = asText(json);
-    auto isPlain = [](char each) {
-      return std::isalnum(static_cast<unsigned char>(each)) ||
-             std::string_view("_-./:@").find(each) != std::string_view::npos;
+// The emitter knows YAML's syntax, but not which plain words a reader takes for other types.
+bool readsAsString(std::string_view text) {
+  constexpr std::string_view keywords[] = {"y",   "n",    "yes",   "no",  "on",
+                                           "off", "true", "false", "null"};
+  return !text.empty() && (std::isalpha(static_cast<unsigned char>(text[0])) || text[0] == '/') &&
+         std::ranges::count(keywords, lowered(text)) == 0;
+}
+
+class YamlEmitter {
+ public:
+  YamlEmitter() {
+    if (!::yaml_emitter_initialize(&emitter_)) throw std::bad_alloc();
+    auto append = [](void* text, unsigned char* bytes, size_t size) {
+      static_cast<std::string*>(text)->append(reinterpret_cast<const char*>(bytes), size);
+      return 1;
     };
-    std::string lower(text);
-    for (char& each : lower) each = static_cast<char>(std::tolower(each & 0x7f));
-    const bool isKeyword =
-        std::string_view(" y n yes no on off true false null ").find(" " + lower + " ") !=
-        std::string_view::npos;
-    if (!text.empty() &&
-        (std::isalpha(static_cast<unsigned char>(text.front())) || text.front() == '/') &&
-        text.back() != ':' && !isKeyword && std::ranges::all_of(text, isPlain))
-      return std::string(text);
+    ::yaml_emitter_set_output(&emitter_, append, &text_);
+    ::yaml_emitter_set_unicode(&emitter_, 1);
+    ::yaml_emitter_set_width(&emitter_, -1);
   }
-  JsonWriter writer;
-  return writer.value(json).text();
-}
+  YamlEmitter(const YamlEmitter&) = delete;
+  YamlEmitter& operator=(const YamlEmitter&) = delete;
+  ~YamlEmitter() { ::yaml_emitter_delete(&emitter_); }
 
-bool isYamlBlock(const rapidjson::Value& json) {
-  return (json.IsObject() && !json.ObjectEmpty()) || (json.IsArray() && !json.Empty());
-}
+  std::string document(const rapidjson::Value& json) {
+    emit(::yaml_stream_start_event_initialize(&event_, YAML_UTF8_ENCODING));
+    emit(::yaml_document_start_event_initialize(&event_, nullptr, nullptr, nullptr, 1));
+    write(json);
+    emit(::yaml_document_end_event_initialize(&event_, 1));
+    emit(::yaml_stream_end_event_initialize(&event_));
+    return std::move(text_);
+  }
 
-// The first line is already indented.
-void writeYamlBlock(std::string& yaml, const rapidjson::Value& json, const std::string& indent) {
-  if (!isYamlBlock(json)) {
-    yaml += yamlScalar(json) + "\n";
-    return;
+ private:
+  void emit(int isInitialized) {
+    if (!isInitialized) throw std::bad_alloc();
+    if (!::yaml_emitter_emit(&emitter_, &event_))
+      throw std::runtime_error(std::string("cannot write YAML: ") + emitter_.problem);
   }
-  const std::string inner = indent + "  ";
-  size_t written = 0;
-  for (const rapidjson::Value& each : elements(json)) {
-    yaml.append(written++ ? indent : "").append("- ");
-    writeYamlBlock(yaml, each, inner);
+
+  int scalar(std::string_view text, yaml_scalar_style_t style, const char* tag = nullptr) {
+    return ::yaml_scalar_event_initialize(
+        &event_, nullptr, reinterpret_cast<const yaml_char_t*>(tag),
+        reinterpret_cast<const yaml_char_t*>(text.data()), static_cast<int>(text.size()),
+        tag == nullptr, tag == nullptr, style);
   }
-  if (!json.IsObject()) return;
-  for (const auto& each : json.GetObject()) {
-    yaml.append(written++ ? indent : "").append(yamlScalar(each.name));
-    yaml += isYamlBlock(each.value) ? ":\n" + inner : ": ";
-    writeYamlBlock(yaml, each.value, inner);
+
+  // libyaml does not take bytes that are not UTF-8.
+  void writeString(std::string_view text) {
+    const bool isPlain = readsAsString(text) && text.find('\n') == text.npos;
+    emit(scalar(text, isPlain ? YAML_PLAIN_SCALAR_STYLE : YAML_DOUBLE_QUOTED_SCALAR_STYLE) ||
+         scalar(toBase64(text), YAML_DOUBLE_QUOTED_SCALAR_STYLE, "tag:yaml.org,2002:binary"));
   }
-}
+
+  void write(const rapidjson::Value& json) {
+    if (json.IsObject()) {
+      emit(::yaml_mapping_start_event_initialize(&event_, nullptr, nullptr, 1,
+                                                 YAML_BLOCK_MAPPING_STYLE));
+      for (const auto& each : json.GetObject()) {
+        write(each.name);
+        write(each.value);
+      }
+      emit(::yaml_mapping_end_event_initialize(&event_));
+    } else if (json.IsArray()) {
+      emit(::yaml_sequence_start_event_initialize(&event_, nullptr, nullptr, 1,
+                                                  YAML_BLOCK_SEQUENCE_STYLE));
+      for (const rapidjson::Value& each : json.GetArray()) write(each);
+      emit(::yaml_sequence_end_event_initialize(&event_));
+    } else if (json.IsString()) {
+      writeString(asText(json));
+    } else {
+      // JSON's notation for the other values is also YAML's.
+      emit(scalar(JsonWriter().value(json).text(), YAML_PLAIN_SCALAR_STYLE));
+    }
+  }
+
+  yaml_emitter_t emitter_{};
+  yaml_event_t event_{};
+  std::string text_;
+};
 
 }  // namespace
 
 std::string toYaml(const rapidjson::Value& json) {
-  std::string yaml;
-  writeYamlBlock(yaml, json, "");
-  return yaml;
+  return YamlEmitter().document(json);
 }
 
 }  // namespace base
