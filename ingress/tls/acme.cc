@@ -155,9 +155,16 @@ std::string base64Url(std::string_view bytes) {
 }
 
 std::string makeAccountKey() {
-  base::CommandResult made = base::runCommand({"openssl", "genrsa", "2048"});
-  if (made.status != 0) throw std::runtime_error("openssl cannot generate a key: " + made.err);
-  return made.out;
+  constexpr size_t bits = 2048;
+  const std::unique_ptr<EVP_PKEY, decltype(&::EVP_PKEY_free)> key(
+      ::EVP_PKEY_Q_keygen(nullptr, nullptr, "RSA", bits), ::EVP_PKEY_free);
+  const std::unique_ptr<BIO, decltype(&::BIO_free)> text(::BIO_new(::BIO_s_mem()), ::BIO_free);
+  if (!key || !text ||
+      !::PEM_write_bio_PrivateKey(text.get(), key.get(), nullptr, nullptr, 0, nullptr, nullptr))
+    throw std::runtime_error("OpenSSL cannot generate a key");
+  char* pem = nullptr;
+  const long size = BIO_get_mem_data(text.get(), &pem);
+  return {pem, static_cast<size_t>(size)};
 }
 
 std::string thumbprintOf(const std::string& pem) {
