@@ -260,7 +260,7 @@ std::vector<std::string> Balancer::warnings() const {
   constexpr size_t mostWarnings = 20;
   for (const Route& each : plan_.routes) {
     if (!each.problem.empty() && !each.isGuard && all.size() < mostWarnings &&
-        (!each.entries.empty() || each.problem.starts_with("there is no entrypoint")))
+        (!each.entries.empty() || each.lacksEntry))
       all.push_back("drover's load balancer does not serve router " + each.router.name + ": " +
                     each.problem);
   }

@@ -48,8 +48,7 @@ void Oversight::reconcile() {
     controller_.wakeAfter(std::chrono::seconds(15));
     const VolumeStatus status = site_.reports.of(volume);
     if (volume.loss) {
-      const std::string message = lossMessage(volume, volume.loss->reason);
-      raise("volume-lost", volume, "it" + message.substr(message.find(" is lost: ")));
+      raise("volume-lost", volume, "it " + lossAndRemedies(volume, volume.loss->reason));
     } else {
       raise("replica-behind", volume, whyBehind(volume, status));
     }

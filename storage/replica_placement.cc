@@ -54,7 +54,7 @@ const ReplicaPlacement::Needs& ReplicaPlacement::needsOf(const Volume& volume) {
   needs.volumes = cargo.volumes;
   if (!volume.policy.moves) return needs;
   // A container's spec is published a moment after it is created.
-  if (cargo.obstacle.ends_with("is not available")) {
+  if (cargo.lacksSpec) {
     needs.validUntil = now;
   } else if (!cargo.obstacle.empty()) {
     needs.warning = cargo.obstacle;

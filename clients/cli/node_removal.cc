@@ -15,7 +15,21 @@ Words volumesOn(Client& client, const NodeEntry& node) {
   return names;
 }
 
-void drain(Context& context, const NodeEntry& node) {
+struct DrainProgress {
+  bool isMoving = false, isAnyStaying = false;
+  std::string message;
+};
+
+DrainProgress drainProgress(const Json& node) {
+  const std::string message = textOf(base::child(node, "Status"), "Message");
+  if (const Json* drain = base::member(base::child(node, "Drover"), "Drain"))
+    return {base::number(*drain, "Moving") > 0, base::number(*drain, "Staying") > 0, message};
+  // Earlier releases have only the message, and their wording cannot change.
+  return {message.find("to be moved") != message.npos,
+          message.find("containers stay") != message.npos, message};
+}
+
+DrainProgress drain(Context& context, const NodeEntry& node) {
   rapidjson::Document current = context.client.get("/nodes/" + node.id);
   current["Spec"]["Availability"] = "drain";
   context.client.post(
@@ -24,13 +38,15 @@ void drain(Context& context, const NodeEntry& node) {
   context.err << "Draining " << node.name
               << ". If the removal does not finish, undo this with: docker node update "
               << "--availability active " << node.name << "\n";
+  DrainProgress progress;
   waitUntil(context, std::chrono::seconds(numberOption(context, "timeout", 300)), [&] {
     const rapidjson::Document now = context.client.get("/nodes/" + node.id);
     if (textOf(base::child(now, "Spec"), "Availability") != "drain")
       return std::string("the drain is starting");
-    const std::string message = textOf(base::child(now, "Status"), "Message");
-    return message.find("to be moved") == message.npos ? std::string() : message;
+    progress = drainProgress(now);
+    return progress.isMoving ? progress.message : std::string();
   });
+  return progress;
 }
 
 }  // namespace
@@ -51,10 +67,8 @@ int removeNode(Context& context) {
                             joined(volumes)});
   confirm(context, "Remove node " + node.name + " from the cluster?");
   if (host) {
-    drain(context, node);
-    const std::string staying = nodeNamed(listNodes(client), node.id).message;
-    if (staying.find("containers stay") != staying.npos) {
-      printWarnings(context, {staying});
+    if (const DrainProgress progress = drain(context, node); progress.isAnyStaying) {
+      printWarnings(context, {progress.message});
       confirm(context,
               "These containers cannot move, and will no longer be part of the cluster. Continue?");
     }

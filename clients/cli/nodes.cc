@@ -17,11 +17,9 @@ std::vector<NodeEntry> listNodes(Client& client, const std::string& user) {
   std::vector<NodeEntry> nodes;
   for (const Json& each : base::elements(list)) {
     const Json& status = base::child(each, "Status");
-    NodeEntry node{textOf(each, "ID"),
-                   textOf(base::child(each, "Description"), "Hostname"),
+    NodeEntry node{textOf(each, "ID"), textOf(base::child(each, "Description"), "Hostname"),
                    textOf(status, "Addr"),
                    textOf(base::child(base::child(each, "Spec"), "Labels"), sshLabel),
-                   textOf(status, "Message"),
                    base::text(status, "State") == "ready"};
     if (node.destination.empty())
       node.destination = (user.empty() ? "" : user + "@") + node.address;

@@ -16,7 +16,6 @@ inline constexpr const char* sshLabel = "drover.ssh";
 struct NodeEntry {
   std::string id, name, address;
   std::string destination;  // for ssh
-  std::string message;      // of its status
   bool isReady = false;
 };
 // `user` is the ssh user for nodes that have no stored destination; it may be empty.

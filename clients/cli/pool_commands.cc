@@ -157,7 +157,10 @@ std::string poolProgress(Client& client, const std::string& name) {
     if (base::text(pool, "Name") != name && base::text(pool, "ID") != name) continue;
     const std::string state = textOf(pool, "State"), message = textOf(pool, "Message");
     if (state == "ready") return {};
-    if (state == "failing" || state == "paused" || message.starts_with("cannot remove"))
+    // Earlier releases have only the message, and their wording cannot change.
+    const bool isBlocked = base::member(pool, "Blocked") ? base::isTrue(pool, "Blocked")
+                                                         : message.starts_with("cannot remove");
+    if (state == "failing" || state == "paused" || isBlocked)
       throw std::runtime_error("pool " + name + (message.empty() ? " is paused" : ": " + message));
     const bool shrinks = base::elements(pool, "Instances").size() > base::number(pool, "Size");
     Words steps{shrinks ? "scaling in to " + textOf(pool, "Size")

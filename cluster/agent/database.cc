@@ -23,9 +23,9 @@ void Database::check(int result) {
     case SQLITE_LOCKED:
       throw StoreError(path_ + " is in use by another process; is droverd already running?");
     case SQLITE_NOTADB:
-      throw StoreError(path_ + " is not a database; move it away");
+      throw StoreDamaged(path_ + " is not a database; move it away");
     case SQLITE_CORRUPT:
-      throw StoreError(damaged());
+      throw StoreDamaged(damaged());
     case SQLITE_FULL:
       throw StoreUnwritable("cannot write " + path_ + ": the disk is full");
     default:

@@ -11,6 +11,11 @@ class StoreError : public std::runtime_error {
  public:
   using std::runtime_error::runtime_error;
 };
+// The file is not a valid database.
+class StoreDamaged : public StoreError {
+ public:
+  using StoreError::StoreError;
+};
 // The disk is full, read-only or ill: what is there is as it was, and the same may be tried again.
 class StoreUnwritable : public StoreError {
  public:

@@ -76,6 +76,7 @@ struct Route {
   // No client gets there: its servers are asked whether requests of others may pass.
   bool isGuard = false;
   std::string problem;         // why it is not served; then the answer to its requests is 503
+  bool lacksEntry = false;     // the problem is that no such entrypoint is configured
   bool hasOtherProxy = false;  // containers or services publish the ports of all its entries
   std::string shadowedBy;      // names the router that gets all its requests, and why
   bool hasMistake = false;     // it names something that no proxy could find

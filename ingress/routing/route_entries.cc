@@ -38,12 +38,14 @@ const Entry* entryNamed(std::vector<Entry>& entries, const std::string& name) {
 void chooseEntries(const std::vector<Entry>& configured, std::vector<Entry>& known, Route& route) {
   const labels::Router& router = route.router;
   std::string why;
+  bool isMissing = false;
   for (const std::string& name : router.entries) {
     const Entry* entry = entryNamed(known, name);
     if (!entry) why = "there is no entrypoint " + name + " (setting lb_entrypoints)";
     const bool isUsable = entry && fits(*entry, router) &&
                           (entry->kind == Entry::Kind::tls || !name.ends_with("/tls"));
     if (entry && !isUsable) why = "entrypoint " + name + " has a different protocol";
+    if (!isUsable) isMissing = !entry;
     if (isUsable && std::ranges::count(route.entries, *entry) == 0) route.entries.push_back(*entry);
   }
   if (router.entries.empty() && (router.isUdp || (router.isTcp && !router.isTls))) {
@@ -54,8 +56,11 @@ void chooseEntries(const std::vector<Entry>& configured, std::vector<Entry>& kno
                               [&](const Entry& each) { return each.kind == wanted; });
     if (found != configured.end()) route.entries.push_back(*found);
     why = router.isTls ? "there is no entrypoint for https" : "there is no entrypoint for http";
+    isMissing = true;
   }
-  if (route.entries.empty() && route.problem.empty()) route.problem = why;
+  if (!route.entries.empty() || !route.problem.empty()) return;
+  route.problem = why;
+  route.lacksEntry = isMissing;
 }
 
 void dropPublishedEntries(const std::set<uint16_t>& published, Route& route) {

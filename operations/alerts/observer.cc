@@ -26,10 +26,7 @@ NodeFacts::Mesh meshStateOf(overlay::ProbeTable::Way way) {
 
 std::string failedUpdateOf(const services::Service& service, int64_t now) {
   const services::UpdateStatus& status = service.status;
-  // An update also pauses after its canaries, which is no failure.
-  if (status.isPaused())
-    return status.message.find("due to failure") == std::string::npos ? ""
-                                                                      : "failed and was paused";
+  if (status.isPaused()) return status.isPausedByFailure() ? "failed and was paused" : "";
   // A rollback by a user keeps the other spec as the previous one.
   const bool isAutomaticRollback = status.isRollback() && service.previous.empty();
   const bool isRecent = status.isUnderWay() || seconds(now) < status.completed + rollbackNotice;

@@ -4,6 +4,7 @@
 #include <optional>
 
 #include "operations/diagnosis/container_steps.h"
+#include "workloads/services/plan/unplaced.h"
 
 namespace diagnosis {
 namespace {
@@ -139,7 +140,7 @@ Finding runningStep(const ServiceFacts& facts) {
 }  // namespace
 
 bool waitsForVolume(const Task& task) {
-  return task.state == State::pending && task.error.starts_with("no suitable node (volume ");
+  return task.state == State::pending && task.error.starts_with(services::waitingForVolume);
 }
 
 ServiceSteps serviceSteps(const ServiceFacts& facts) {

@@ -170,10 +170,6 @@ std::string bucketSelection(const Tier& tier, const std::map<int64_t, SeriesKey>
          " FROM times WHERE t + " + width + " < ?2) " + select + "time IN times ORDER BY time";
 }
 
-bool isDamage(std::string_view error) {
-  return error.find(" is damaged") != error.npos || error.find(" is not a database") != error.npos;
-}
-
 }  // namespace
 
 HistoryFile::HistoryFile(std::string path, size_t maxBytes)
@@ -197,12 +193,14 @@ void HistoryFile::use(const std::function<void(Database&)>& work) {
       database_->run(historySchema);
     }
     work(*database_);
-  } catch (const cluster::StoreError& error) {
+  } catch (const cluster::StoreDamaged&) {
     database_.reset();
-    if (!isDamage(error.what())) throw;
     ::unlink(path_.c_str());
     ::unlink((path_ + "-journal").c_str());
     throw cluster::StoreError(path_ + " was damaged and has been deleted");
+  } catch (const cluster::StoreError&) {
+    database_.reset();
+    throw;
   }
 }
 

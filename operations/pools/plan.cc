@@ -70,7 +70,7 @@ class Planner {
     for (Instance* each : leastUsedFirst()) {
       const std::string why = whyItStays(*each);
       if (why.empty()) return enter(pool_, *each, Phase::draining, facts_.now, reason);
-      if (obstacle.empty()) obstacle = "cannot remove node " + each->nodeName + ": it " + why;
+      if (obstacle.empty()) obstacle = std::string(cannotShrink) + each->nodeName + ": it " + why;
     }
     pool_.obstacle = obstacle;
   }

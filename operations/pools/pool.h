@@ -51,6 +51,9 @@ struct Shape {
   bool operator==(const Shape&) const = default;
 };
 
+// An obstacle that needs the user's help starts with these words, in the stored format too.
+inline constexpr std::string_view cannotShrink = "cannot remove node ";
+
 struct Pool {
   std::string id, createdAt;
   Spec spec;

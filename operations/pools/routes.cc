@@ -37,7 +37,8 @@ std::string messageOf(const Pool& pool) {
 void writePool(base::JsonWriter& json, const Pool& pool) {
   writeSpec(json.object().member("ID", pool.id).member("CreatedAt", pool.createdAt), pool.spec);
   json.member("Size", pool.size).member("Ready", pool.count(Phase::ready));
-  json.member("State", stateOf(pool)).member("Message", messageOf(pool)).list("Instances");
+  json.member("State", stateOf(pool)).member("Message", messageOf(pool));
+  json.member("Blocked", pool.obstacle.starts_with(cannotShrink)).list("Instances");
   for (const Instance& each : pool.instances) {
     json.object().member("Name", each.name);
     json.member("State", phaseNames[static_cast<size_t>(each.phase)]).member("Since", each.since);

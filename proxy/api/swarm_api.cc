@@ -138,9 +138,20 @@ struct CommonNodeFields {
   std::set<cluster::NodeId> leaders;
 };
 
-// `message`: how it is, if there is nothing worse to tell.
+void putDrain(base::JsonWriter& json, const orchestrator::Draining& draining,
+              const NodeView& view) {
+  const auto remaining = draining.remaining(view.id);
+  if (remaining.empty()) return;
+  const auto moving = static_cast<size_t>(
+      std::ranges::count_if(remaining, [](const auto& each) { return each.whyItStays.empty(); }));
+  json.object("Drain").member("Moving", moving).member("Staying", remaining.size() - moving);
+  json.endObject();
+}
+
 void putNode(base::JsonWriter& json, const cluster::Agent& agent, const CommonNodeFields& common,
-             const NodeView& view, std::string message) {
+             const NodeView& view, const orchestrator::Draining& draining) {
+  const bool isDrained = view.record.availability == "drain";
+  std::string message = isDrained ? draining.report(view.id) : std::string();
   const cluster::NodeRecord& record = view.record;
   bool down = view.status == Status::failed || view.status == Status::left;
   json.object().member("ID", view.id.text());
@@ -196,6 +207,7 @@ void putNode(base::JsonWriter& json, const cluster::Agent& agent, const CommonNo
   json.member("FreeNanoCPUs", left(record.cpus * 1'000'000'000, record.reservedNanoCpus));
   json.member("FreeMemory", left(record.memory, record.reservedMemory));
   if (view.roundTrip) json.member("RoundTripMicroseconds", view.roundTrip->count());
+  if (isDrained) putDrain(json, draining, view);
   json.member("LastError", record.lastError).endObject();
   json.endObject();
 }
@@ -355,10 +367,6 @@ base::Task<SwarmApi::Reply> SwarmApi::unlockKey(Call) {
 
 // ---- nodes
 
-std::string SwarmApi::messageOf(const NodeView& view) const {
-  return view.record.availability == "drain" ? parts_.draining.report(view.id) : std::string();
-}
-
 base::Task<SwarmApi::Reply> SwarmApi::nodeList(Call call) {
   std::optional<docker::FilteredQuery> parsed = docker::parseFilteredQuery(call.match.query);
   if (!parsed) throw ApiError(400, "invalid filters");
@@ -371,7 +379,7 @@ base::Task<SwarmApi::Reply> SwarmApi::nodeList(Call call) {
   json.list();
   const CommonNodeFields common(parts_.agent);
   for (const NodeView& view : nodesFor(call).nodeViews()) {
-    if (passes(*parsed, view)) putNode(json, parts_.agent, common, view, messageOf(view));
+    if (passes(*parsed, view)) putNode(json, parts_.agent, common, view, parts_.draining);
   }
   co_return Reply{200, json.endList().text()};
 }
@@ -379,7 +387,7 @@ base::Task<SwarmApi::Reply> SwarmApi::nodeList(Call call) {
 base::Task<SwarmApi::Reply> SwarmApi::inspectNode(Call call) {
   NodeView view = findNode(call);
   base::JsonWriter json;
-  putNode(json, parts_.agent, CommonNodeFields(parts_.agent), view, messageOf(view));
+  putNode(json, parts_.agent, CommonNodeFields(parts_.agent), view, parts_.draining);
   co_return Reply{200, json.text()};
 }
 

@@ -72,7 +72,6 @@ class SwarmApi {
 
  private:
   base::Task<> refuseSwarmEngine();
-  std::string messageOf(const cluster::NodeView& view) const;
   // Admins see the nodes of all environments.
   const cluster::Nodes& nodesFor(const Call& call) const;
   cluster::NodeView findNode(const Call& call) const;

@@ -77,9 +77,8 @@ base::Task<> Snapshots::sync(std::vector<Volume> group) {
 // A replica that was changed from outside is noticed at the end, and repaired by a second round.
 base::Task<> Snapshots::syncLocked(SyncRound& round, std::vector<Volume> group, bool verifies) {
   std::string error = co_await errorOf(syncOnce(round, group, verifies));
-  auto isModified = [](const auto& each) { return each.second.ends_with("copied again"); };
   const bool canRepeat = (!round.party || round.party->isAlone()) && round.alsoStopped.empty();
-  if (canRepeat && std::ranges::any_of(round.errors, isModified)) {
+  if (canRepeat && round.foundModifiedReplica) {
     site_.context.log.warn("replica was changed from outside", {{"volume", group.front().name}});
     round.lanes.clear();
     round.errors.clear();

@@ -106,9 +106,10 @@ base::Task<bool> SyncRound::capture() {
 
 base::Task<> SyncRound::applyLane(Lane& lane) {
   co_await lane.transfer->apply();
-  if (lane.transfer->applied["modified"])
-    throw std::runtime_error("the replica on node " + site_.peers.nameOf(lane.node) +
-                             " was changed from outside, and is copied again");
+  if (!lane.transfer->applied["modified"]) co_return;
+  foundModifiedReplica = true;
+  throw std::runtime_error("the replica on node " + site_.peers.nameOf(lane.node) +
+                           " was changed from outside, and is copied again");
 }
 
 base::Task<> SyncRound::commit() {

@@ -45,6 +45,7 @@ class SyncRound {
   };
   std::vector<Lane> lanes;
   std::map<std::string, std::string> errors;  // by node
+  bool foundModifiedReplica = false;
   uint64_t sequence = 0;
   int64_t capturedAtMs = 0;  // since 1970
   milliseconds pause{0};

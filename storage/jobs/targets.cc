@@ -99,11 +99,16 @@ base::Task<std::string> addTarget(Site& site, std::string request) {
     throw base::ApiError(400, "a target's name consists of letters, digits, '_', '.' and '-'");
   idToReplace(site, target);
   const bool isFirst = site.context.store.list(targetKind).empty();
-  std::string error = co_await errorOf(proveTarget(site, target));
-  if (error.find("wrong key") != error.npos)
+  std::string error;
+  try {
+    co_await proveTarget(site, target);
+  } catch (const WrongKey&) {
     error =
         "it holds the backups of another cluster; use another path, or \"docker drover backup "
         "restore-cluster\"";
+  } catch (const std::exception& failure) {
+    error = failure.what();
+  }
   if (!error.empty()) throw base::ApiError(400, "cannot use " + target.url + ": " + error);
   std::function<base::Task<>()> work = std::bind_front(storeTarget, std::ref(site), target);
   co_await site.context.store.withLease("backup-target", "add a backup target", std::move(work));

@@ -92,6 +92,7 @@ void addToCargo(const Site& site, const catalog::ContainerIndex::Entry& entry, C
         site.context.records.find(facts.owner, std::string(wantedRecords) + id) != nullptr;
     cargo.containers.push_back({id, facts.running || isWanted});
     obstacle = whyContainerStays(site, entry);
+    if (cargo.obstacle.empty()) cargo.lacksSpec = !specOf(site, entry);
   }
   for (const std::string& name : facts.volumes) {
     const catalog::VolumeFacts volume =

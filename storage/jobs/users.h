@@ -52,6 +52,7 @@ struct Cargo {
   std::vector<Follower> containers;  // without tasks
   std::vector<std::string> tasks;    // their containers
   std::string obstacle;              // why it cannot leave, if so
+  bool lacksSpec = false;            // the obstacle is only that a spec has not been published yet
 };
 // By the records, so it also works for a node that is down.
 Cargo cargoOf(const Site& site, const Volume& volume);

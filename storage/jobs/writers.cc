@@ -108,9 +108,8 @@ base::Task<std::optional<milliseconds>> Writers::pauseOnce(std::vector<Volume> v
     } else {
       took = co_await site_.pauses.during(paused, limit, storeResult(std::move(capture), isStable));
     }
-  } catch (const std::runtime_error& error) {
+  } catch (const PauseRefused& error) {
     // A container can stop or restart just before its pause.
-    if (!std::string_view(error.what()).starts_with("cannot pause")) throw;
     why = error.what();
     co_return std::nullopt;
   }

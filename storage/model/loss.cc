@@ -74,7 +74,7 @@ bool blocksRestore(const Volume& volume) {
          !volume.restore->acceptsHome && !volume.restore->isWritten;
 }
 
-std::string lossMessage(const Volume& volume, const std::string& reason) {
+std::string lossAndRemedies(const Volume& volume, const std::string& reason) {
   auto command = [&volume](const std::string& verb, const std::string& suffix = "") {
     return "\"docker drover volume " + verb + " " + volume.name + suffix + "\"";
   };
@@ -83,8 +83,8 @@ std::string lossMessage(const Volume& volume, const std::string& reason) {
         const auto& [node, holder] = each;
         return node != volume.home && (volume.hasCopyOn(node) || holder.sequence != 0);
       });
-  std::string text = "volume " + volume.name + " is lost: " + reason +
-                     "; if a disk is not mounted, mount it and restart Docker; otherwise ";
+  std::string text =
+      "is lost: " + reason + "; if a disk is not mounted, mount it and restart Docker; otherwise ";
   if (blocksRestore(volume))
     return text + "repeat its unfinished restore with " +
            command("restore", "@" + volume.restore->snapshot);
@@ -92,6 +92,10 @@ std::string lossMessage(const Volume& volume, const std::string& reason) {
     text += "continue from the replica with " + command("promote", " --accept-loss") + ", ";
   return text + "roll back with " + command("restore") + ", or keep the current files with " +
          command("accept");
+}
+
+std::string lossMessage(const Volume& volume, const std::string& reason) {
+  return "volume " + volume.name + " " + lossAndRemedies(volume, reason);
 }
 
 void addStopped(Loss& loss, const std::vector<Follower>& containers) {

@@ -40,6 +40,8 @@ std::string lossReason(LossCause cause, const std::string& node);
 bool blocksRestore(const Volume& volume);
 // Returns a sentence with the reason and the ways out.
 std::string lossMessage(const Volume& volume, const std::string& reason);
+// The same without its subject: "is lost: …".
+std::string lossAndRemedies(const Volume& volume, const std::string& reason);
 
 // Notes those that ran, so that they start when the loss ends.
 void addStopped(Loss& loss, const std::vector<Follower>& containers);

@@ -1,6 +1,7 @@
 #include "storage/model/status.h"
 
 #include "base/json.h"
+#include "storage/replication/disk_full.h"
 
 namespace storage {
 
@@ -39,7 +40,7 @@ void followTarget(VolumeStatus& status, const Volume& volume, const std::string&
 }
 
 bool isDiskFullError(std::string_view error) {
-  return error.find("the disk is nearly full") != std::string_view::npos;
+  return error.find(replication::diskFullError) != std::string_view::npos;
 }
 
 std::string whyUnprotected(const Volume& volume, const VolumeStatus& status) {

@@ -14,6 +14,8 @@
 #include <stdexcept>
 #include <system_error>
 
+#include "storage/replication/disk_full.h"
+
 namespace replication {
 
 void throwErrno(std::string_view action, std::string_view path) {
@@ -153,7 +155,8 @@ void requireFreeSpace(int fd, uint64_t percent, uint64_t bytes) {
   const uint64_t total = available + (disk.f_blocks - disk.f_bfree) * disk.f_frsize;
   if (total > 0 && available < bytes + total / 100 * percent)
     throw std::runtime_error(
-        "the disk is nearly full: " + std::to_string(available >> 20) + " MiB are free, and " +
+        std::string(diskFullError) + ": " + std::to_string(available >> 20) +
+        " MiB are free, and " +
         (percent == 0 ? std::to_string((bytes >> 20) + 1) + " MiB are needed"
                       : std::to_string(percent) + "% must stay free (setting storage_min_free)"));
 }

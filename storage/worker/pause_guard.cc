@@ -20,13 +20,18 @@ namespace {
 
 constexpr int resumeAttempts = 120;
 
-// Returns the engine's error, or an empty string.
-std::string postAction(cli::Client& engine, const std::string& container, const char* action) {
+struct ActionResult {
+  int status = 0;     // 0 without a response
+  std::string error;  // empty on success
+};
+
+ActionResult postAction(cli::Client& engine, const std::string& container, const char* action) {
   try {
     const cli::Response response = engine.send({"POST", "/containers/" + container + "/" + action});
-    return response.head.status() == 204 ? "" : docker::errorMessage(response.body);
+    const int status = response.head.status();
+    return {status, status == 204 ? "" : docker::errorMessage(response.body)};
   } catch (const std::exception& error) {
-    return std::string("no response: ") + error.what();
+    return {0, std::string("no response: ") + error.what()};
   }
 }
 
@@ -39,10 +44,9 @@ void printLine(std::string line) {
 // An engine that restarts with live-restore keeps its containers paused.
 bool resumeContainer(cli::Client& engine, const std::string& container) {
   for (int attempt = 0; attempt < resumeAttempts; attempt++) {
-    const std::string error = postAction(engine, container, "unpause");
-    if (error.empty() || error.find("not paused") != error.npos ||
-        error.find("No such container") != error.npos)
-      return true;
+    const auto [status, error] = postAction(engine, container, "unpause");
+    // Engines have no status of its own for a container that is not paused.
+    if (error.empty() || status == 404 || error.find("not paused") != error.npos) return true;
     ::usleep(500'000);
   }
   return false;
@@ -62,8 +66,9 @@ int pauseGuardCommand(const std::vector<std::string>& arguments) {
   std::vector<std::string> paused;
   std::string error;
   for (size_t i = 3; i < arguments.size() && error.empty(); i++) {
-    error = postAction(engine, arguments[i], "pause");
-    if (error.empty() || error.starts_with("no response")) paused.push_back(arguments[i]);
+    const ActionResult result = postAction(engine, arguments[i], "pause");
+    error = result.error;
+    if (error.empty() || result.status == 0) paused.push_back(arguments[i]);
   }
   printLine(error.empty() ? "paused" : "error " + error);
   pollfd input{STDIN_FILENO, POLLIN, 0};

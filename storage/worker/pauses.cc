@@ -35,7 +35,7 @@ struct Pauses::Pause {
   std::string marker;
   std::unique_ptr<base::Stream> guard;
   std::string output, error;
-  bool isReleased = false, hasEnded = false;
+  bool isRefused = false, isReleased = false, hasEnded = false;
 
   void release() {
     if (!std::exchange(isReleased, true) && guard) guard->shutdownWrite();
@@ -67,6 +67,7 @@ base::Task<std::optional<milliseconds>> Pauses::during(std::vector<std::string> 
   pause->release();
   while (!pause->hasEnded) co_await nextSignal(context_.loop, changed_);
 
+  if (error.empty() && pause->isRefused) throw PauseRefused(pause->error);
   if (error.empty()) error = pause->error;
   if (!error.empty()) throw std::runtime_error(error);
   if (pause->output.ends_with("expired\n")) co_return std::nullopt;
@@ -89,7 +90,8 @@ base::Task<> Pauses::supervise(std::shared_ptr<Pause> pause) {
   pause->error = co_await errorOf(runGuard(*pause));
   const bool isResumed =
       pause->output.ends_with("expired\n") || pause->output.find("\nresumed ") != std::string::npos;
-  if (pause->output.starts_with("error "))
+  pause->isRefused = pause->output.starts_with("error ");
+  if (pause->isRefused)
     pause->error =
         "cannot pause a container: " + pause->output.substr(6, pause->output.find('\n') - 6);
   if (!isResumed) {

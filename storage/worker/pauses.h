@@ -7,6 +7,7 @@
 #include <memory>
 #include <optional>
 #include <set>
+#include <stdexcept>
 #include <string>
 #include <vector>
 
@@ -14,6 +15,12 @@
 #include "storage/worker/host_programs.h"
 
 namespace storage {
+
+// The engine has refused to pause a container.
+class PauseRefused : public std::runtime_error {
+ public:
+  using std::runtime_error::runtime_error;
+};
 
 class Pauses {
  public:

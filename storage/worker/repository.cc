@@ -156,7 +156,7 @@ bool Repository::judge(const Exec& exec, uint64_t status, const Run& run) const 
         place() +
         ": no snapshot was saved, because restic cannot read some files: " + exec.messages());
   if (status == wrongPasswordStatus)
-    throw std::runtime_error(place() + ": wrong key, or the repository's key file is damaged");
+    throw WrongKey(place() + ": wrong key, or the repository's key file is damaged");
   throw std::runtime_error(place() + ": restic " + command + " failed with status " +
                            std::to_string(status) + ": " + exec.messages());
 }

@@ -6,6 +6,7 @@
 #include <memory>
 #include <optional>
 #include <set>
+#include <stdexcept>
 #include <string>
 
 #include "storage/model/snapshot.h"
@@ -19,6 +20,12 @@ inline constexpr const char* clusterRepository = "cluster";
 inline constexpr const char* localRepository = "/data/store/repository";
 inline constexpr const char* incomingPath = "/data/store/incoming";
 inline constexpr const char* incomingRepository = "/data/store/incoming/volume";
+
+// The key does not open the repository.
+class WrongKey : public std::runtime_error {
+ public:
+  using std::runtime_error::runtime_error;
+};
 
 class Repository {
  public:

@@ -214,7 +214,7 @@ base::Task<> Deployer::finish(const Stack& stack, std::string error) {
     // The rollback hides the revision's error, and the commit is not deployed again.
     if (now.git && revision.commit != now.lastGood()->commit &&
         revision.commit.ends_with("@" + now.git->commit))
-      now.git->error = "commit " + now.git->commit.substr(0, 12) + ": " + error;
+      now.git->error = GitLink::errorPrefix(now.git->commit) + error;
     Revision back = rollbackTo(*now.lastGood());
     back.author = revision.author;
     back.isRestricted = revision.isRestricted;

@@ -102,13 +102,13 @@ base::Task<> GitSync::syncNewCommit(std::string name) {
       co_return;
     }
     // An error that names the commit stays until the next one.
-    if (stack.git->error.starts_with("commit ")) co_return;
+    if (stack.git->hasErrorOfCommit()) co_return;
   } catch (const base::ApiError& failure) {
     error = failure.what();
     // A failure of the server or of the cluster is not the commit's, which is tried again.
     if (failure.status() < 500 && request.git->commit != commit) {
       commit = request.git->commit;
-      error = "commit " + commit.substr(0, 12) + ": " + error;
+      error = GitLink::errorPrefix(commit) + error;
     }
   }
   if (error != stack.git->error) co_await recordResult(stack, commit, error);

@@ -80,6 +80,12 @@ struct GitLink {
   std::string error;   // of the last sync
   // A non-admin has linked the stack or set its variables, so commits get the rights of a member.
   bool isRestricted = false;
+
+  // An error of the commit itself starts with this, in the stored format too.
+  static std::string errorPrefix(const std::string& commit) {
+    return "commit " + commit.substr(0, 12) + ": ";
+  }
+  bool hasErrorOfCommit() const { return error.starts_with(errorPrefix(commit)); }
   // Below the remote's directory, as for --env-file and --include.
   std::vector<std::string> envFiles = {}, included = {};
 };

@@ -156,7 +156,7 @@ TaskPlacement::Choice TaskPlacement::chooseHome(const Service& service, const Ta
     if (found.isHeld) return {"", "volume " + volume + " is being moved or restored"};
     if (home.node.empty()) home = found;
     if (!found.node.empty() && found.node != home.node)
-      return {"", "no suitable node (volume " + home.volume + " is on node " + home.nodeName +
+      return {"", std::string(waitingForVolume) + home.volume + " is on node " + home.nodeName +
                       ", and volume " + volume + " is on node " + found.nodeName +
                       "); copy one of them to the other node and remove the original"};
   }

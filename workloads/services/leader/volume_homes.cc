@@ -7,6 +7,7 @@
 #include "base/wall_clock.h"
 #include "cluster/catalog/volume_record.h"
 #include "docker/loopback_address.h"
+#include "workloads/services/plan/unplaced.h"
 #include "workloads/services/spec/port_address.h"
 #include "workloads/services/spec/spec_json.h"
 #include "workloads/volumes/volume_conflicts.h"
@@ -279,7 +280,7 @@ base::Task<> VolumeHomes::write() {
 }
 
 std::string whyPendingAt(const VolumeHomes::Home& home, const std::string& obstacle) {
-  const std::string why = "no suitable node (volume " + home.volume + " is on node " +
+  const std::string why = std::string(waitingForVolume) + home.volume + " is on node " +
                           home.nodeName + ", which " + obstacle + "); make that node available";
   const bool isGone = home.isSilent || home.hasLeft;
   if (isGone && !home.replicaNode.empty())

@@ -445,7 +445,7 @@ class Planner {
   }
 
   void giveUp(const Task& task) {
-    const std::string why = " due to failure or early termination of task " + task.id;
+    const std::string why = std::string(UpdateStatus::dueToFailure) + task.id;
     UpdateStatus status = service_.status;
     if (status.isRollback()) {
       status.state = Status::rollbackPaused;

@@ -11,6 +11,8 @@ namespace services {
 
 inline constexpr std::string_view insufficientResources = "insufficient resources";
 inline constexpr std::string_view perNodeLimitReached = "max replicas per node limit exceed";
+// A task's record has only the text of its error, so these words are part of the format.
+inline constexpr std::string_view waitingForVolume = "no suitable node (volume ";
 
 // "no suitable node (insufficient resources on 2 nodes; missing plugin on 1 node)"
 std::string whyNowhere(const scheduler::Placement& placement);

@@ -39,6 +39,12 @@ struct UpdateStatus {
   // Tasks are replaced.
   bool isUnderWay() const { return state == State::updating || state == State::rollbackStarted; }
   bool isPaused() const { return state == State::paused || state == State::rollbackPaused; }
+  // An update also pauses after its canaries. Swarm mode's message is all that is stored of a
+  // failure, so these words are part of the format.
+  static constexpr std::string_view dueToFailure = " due to failure or early termination of task ";
+  bool isPausedByFailure() const {
+    return isPaused() && message.find(dueToFailure) != message.npos;
+  }
 };
 // As the API has it: "rollback_started"; empty for none.
 std::string_view nameOf(UpdateStatus::State state);
