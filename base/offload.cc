@@ -22,9 +22,7 @@ struct WorkRequest {
   std::shared_ptr<Job> job;
 };
 
-}  // namespace
-
-Task<> runOffLoop(Loop& loop, std::function<void()> work) {
+std::shared_ptr<Job> queueJob(Loop& loop, std::function<void()> work) {
   auto job = std::make_shared<Job>();
   job->work = std::move(work);
   WorkRequest* request = new WorkRequest{{}, job};
@@ -48,8 +46,19 @@ Task<> runOffLoop(Loop& loop, std::function<void()> work) {
     delete request;
     throw std::runtime_error(std::string("cannot queue work: ") + uv_strerror(failed));
   }
+  return job;
+}
+
+}  // namespace
+
+Task<> runOffLoop(Loop& loop, std::function<void()> work) {
+  const std::shared_ptr<Job> job = queueJob(loop, std::move(work));
   co_await job->done.wait();
   if (job->fault) std::rethrow_exception(job->fault);
+}
+
+void startOffLoop(Loop& loop, std::function<void()> work) {
+  queueJob(loop, std::move(work));
 }
 
 }  // namespace base

@@ -18,6 +18,8 @@ namespace base {
 
 // Ends when `work` has, with what it threw.
 Task<> runOffLoop(Loop& loop, std::function<void()> work);
+// For work that nobody waits for, and that does not throw.
+void startOffLoop(Loop& loop, std::function<void()> work);
 
 template <class Work>
 Task<std::invoke_result_t<Work>> offload(Loop& loop, Work work) {

@@ -20,6 +20,7 @@
 
 #include "base/api_error.h"
 #include "base/fd.h"
+#include "base/offload.h"
 #include "base/poll.h"
 #include "base/semaphore.h"
 
@@ -27,6 +28,7 @@ namespace base {
 namespace {
 
 constexpr rlim_t maxSandboxMemory = rlim_t{1} << 30;
+constexpr off_t maxOutputOnLoop = 1 << 20;  // bytes; another thread reads more
 constexpr int cannotStartStatus = 126;
 
 [[noreturn]] void throwSandboxError(const std::string& what) {
@@ -207,7 +209,8 @@ Task<CommandResult> runSandboxed(Loop& loop, const SandboxDirectory& directory,
                             " are running on this node; try again later");
   const Fd program(::open(command.words.front().c_str(), O_PATH | O_CLOEXEC));
   if (!program) throwSandboxError("cannot run " + command.words.front());
-  const Fd in = memoryFile(command.input), out = memoryFile({}), err = memoryFile({});
+  const Fd in = memoryFile(command.input), err = memoryFile({});
+  Fd out = memoryFile({});
   const Fd rules = landlockRules(directory, command);
   const std::string workingDirectory = directory.path() + "/" + command.workingDirectory;
   std::vector<char*> arguments = pointersTo(command.words);
@@ -231,7 +234,15 @@ Task<CommandResult> runSandboxed(Loop& loop, const SandboxDirectory& directory,
   Poll poll(loop, ended.get());
   co_await poll.readable();
   const int status = child.end();
-  co_return CommandResult{hasTimedOut ? timedOutStatus : status, contentOf(out), contentOf(err)};
+  CommandResult result{hasTimedOut ? timedOutStatus : status, {}, contentOf(err)};
+  const bool isLarge = ::lseek(out.get(), 0, SEEK_END) > maxOutputOnLoop;
+  auto read = [file = std::move(out)] { return contentOf(file); };
+  if (isLarge) {
+    result.out = co_await offload(loop, std::move(read));
+  } else {
+    result.out = read();
+  }
+  co_return result;
 }
 
 bool hasLandlock() {

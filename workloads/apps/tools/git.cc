@@ -9,6 +9,7 @@
 
 #include "base/api_error.h"
 #include "base/base64.h"
+#include "base/offload.h"
 #include "base/sandbox.h"
 #include "base/size.h"
 #include "base/text.h"
@@ -59,8 +60,9 @@ class GitSession {
              const std::string& address)
       : loop_(loop),
         remote_(std::move(remote)),
-        directory_("/var/tmp", remote_.isSsh() ? nobodyUser : base::sandboxUser),
-        keys_("/dev/shm", directory_.user()) {
+        directory_(std::make_shared<base::SandboxDirectory>(
+            "/var/tmp", remote_.isSsh() ? nobodyUser : base::sandboxUser)),
+        keys_("/dev/shm", directory_->user()) {
     std::string config =
         "[protocol]\nallow=never\n[protocol \"https\"]\nallow=always\n[protocol \"ssh\"]\n"
         "allow=always\n[fetch]\nunpackLimit=1\n[gc]\nauto=0\n[maintenance]\nauto=false\n";
@@ -70,8 +72,8 @@ class GitSession {
       config += "[http]\n" + httpSettings(std::string(base::trimmed(secret))) + pinnedHttp(address);
     }
     environment_ = {"PATH=/usr/bin:/bin",
-                    "HOME=" + directory_.path(),
-                    "GIT_DIR=" + directory_.path() + "/repository",
+                    "HOME=" + directory_->path(),
+                    "GIT_DIR=" + directory_->path() + "/repository",
                     "GIT_CONFIG_GLOBAL=" + keys_.write("config", config),
                     "GIT_CONFIG_NOSYSTEM=1",
                     "GIT_TERMINAL_PROMPT=0"};
@@ -79,6 +81,13 @@ class GitSession {
       if (const char* value = std::getenv(name))
         environment_.push_back(std::string(name) + "=" + value);
     }
+  }
+
+  GitSession(const GitSession&) = delete;
+  GitSession& operator=(const GitSession&) = delete;
+  // Deleting a large repository would hold the loop.
+  ~GitSession() {
+    base::startOffLoop(loop_, [directory = std::move(directory_)]() mutable { directory.reset(); });
   }
 
   // Returns the output of a command that succeeds.
@@ -110,7 +119,7 @@ class GitSession {
 
   std::string hostKey() const {
     std::ostringstream text;
-    if (remote_.isSsh()) text << std::ifstream(directory_.path() + "/known_hosts").rdbuf();
+    if (remote_.isSsh()) text << std::ifstream(directory_->path() + "/known_hosts").rdbuf();
     return remote_.hostKey.empty() ? text.str() : remote_.hostKey;
   }
 
@@ -136,7 +145,7 @@ class GitSession {
   }
 
   base::Task<base::CommandResult> execute(base::SandboxedCommand command) {
-    return base::runSandboxed(loop_, directory_, std::move(command));
+    return base::runSandboxed(loop_, *directory_, std::move(command));
   }
 
   std::string outputOf(base::CommandResult result, std::chrono::seconds timeout) const {
@@ -169,7 +178,7 @@ class GitSession {
            " -o StrictHostKeyChecking=" + (isKnown ? "yes" : "accept-new") +
            " -o UserKnownHostsFile=" +
            (isKnown ? keys_.write("known_hosts", remote_.hostKey)
-                    : directory_.path() + "/known_hosts");
+                    : directory_->path() + "/known_hosts");
   }
 
   std::string pinnedSsh(const std::string& address) const {
@@ -196,7 +205,8 @@ class GitSession {
 
   base::Loop& loop_;
   const GitRemote remote_;
-  const base::SandboxDirectory directory_, keys_;
+  std::shared_ptr<const base::SandboxDirectory> directory_;
+  const base::SandboxDirectory keys_;
   std::vector<std::string> environment_;
 };
 
