@@ -157,7 +157,7 @@ endfunction()
 
 # These rooms wait for engines and people, not for the CPU. Optimized for size, their code is a third
 # smaller and compiles in three quarters of the time.
-set(DROVER_SMALL_ROOMS alerts apps cli diagnosis hooks orchestrator pools providers signin storage
+set(DROVER_SMALL_ROOMS alerts api apps cli diagnosis hooks orchestrator pools providers signin storage
                        templates verifier volumes zones)
 
 # A library for each room, of all sources in its folder and below, which links the rooms that it may
@@ -197,12 +197,13 @@ include(volume_program)
 include(pause_image)
 drover_room(docker USES base WITH drover-pause-image)
 include(installer)
-drover_room(clients/cli USES docker WITH drover-installer OpenSSL::SSL)
+drover_room(clients/api USES base)
+drover_room(clients/cli USES docker api WITH drover-installer OpenSSL::SSL)
 drover_room(labels USES docker WITH PkgConfig::RE2)
 drover_room(workloads/apps/templates USES labels WITH PkgConfig::RE2 PkgConfig::TOML OpenSSL::SSL)
 drover_room(cluster USES base wire WITH OpenSSL::SSL PkgConfig::SQLITE WITHOUT catalog
             LAYERS . transport "membership state claims objects" ca agent)
-drover_room(cluster/catalog USES docker labels cluster)
+drover_room(cluster/catalog USES docker api labels cluster)
 drover_room(access/allowlist USES catalog)
 drover_room(access/audit USES catalog WITH OpenSSL::SSL)
 drover_room(access/auth USES allowlist WITH OpenSSL::SSL LAYERS model .)

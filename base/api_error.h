@@ -4,6 +4,7 @@
 // throw it, and the connection sends it in Docker's error format. base/status.h is the same as a
 // return value, for failures that the caller plans for.
 
+#include <cstdint>
 #include <stdexcept>
 #include <string>
 
@@ -16,6 +17,14 @@ class ApiError : public std::runtime_error {
 
  private:
   int status_;
+};
+
+// A route of a module sends `seconds` as Retry-After.
+class TooManyRequests : public ApiError {
+ public:
+  TooManyRequests(const std::string& message, int64_t wait)
+      : ApiError(429, message), seconds(wait) {}
+  int64_t seconds;
 };
 
 }  // namespace base

@@ -46,20 +46,20 @@ Module::Module(catalog::Context& c, overlay::Module& overlay, const NameSettings
   c.metrics.counter("drover_dns_fast_path_responses_total",
                     "DNS responses that did not pass through the engine's forwarder.",
                     [this] { return static_cast<double>(names.fastPath().responses()); });
-  c.routes.add({.method = "GET",
-                .pattern = "/drover/dns",
-                .action = "cluster.diagnose",
-                .help = "Shows which containers a DNS name resolves to. Query: `name`, and `as` "
-                        "for the querying container.",
-                .alias = "/drover/names"},
-               [this](const catalog::ApiRequest& request) {
-                 const std::string name = request.query.value("name"),
-                                   container = request.query.value("as");
-                 if (name.empty()) throw base::ApiError(400, "the name parameter is required");
-                 std::optional<std::string> explanation = names.explain(container, name);
-                 if (!explanation) throw base::ApiError(404, "No such container: " + container);
-                 return std::move(*explanation);
-               });
+  c.routes.add(
+      {.method = "GET",
+       .pattern = "/drover/dns?name&as",
+       .action = "cluster.diagnose",
+       .target = catalog::Target::viewed,
+       .help = "Shows which containers a DNS name resolves to. `as` names the container that asks.",
+       .alias = "/drover/names"},
+      [this](const catalog::ApiRequest& request) {
+        const std::string name = request.query.value("name"), container = request.query.value("as");
+        if (name.empty()) throw base::ApiError(400, "the name parameter is required");
+        std::optional<api::Resolution> explanation = names.explain(container, name);
+        if (!explanation) throw base::ApiError(404, "No such container: " + container);
+        return std::move(*explanation);
+      });
 }
 
 }  // namespace dns

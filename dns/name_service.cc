@@ -346,8 +346,8 @@ base::Task<> NameService::forward(std::string key, std::vector<std::string> serv
   }
 }
 
-std::optional<std::string> NameService::explain(std::string_view container,
-                                                std::string_view name) const {
+std::optional<api::Resolution> NameService::explain(std::string_view container,
+                                                    std::string_view name) const {
   NameDirectory::Asker asker;
   if (!container.empty()) {
     asker = directory_.asContainer(container);
@@ -355,22 +355,22 @@ std::optional<std::string> NameService::explain(std::string_view container,
   } else {
     for (const auto& [id, network] : parts_.networks.all()) asker.networks.push_back(&network);
   }
-  base::JsonWriter json;
-  json.object().member("Name", name).list("Networks");
-  for (const overlay::Network* each : asker.networks) json.value(std::string_view(each->name));
-  json.endList().list("Containers");
+  api::Resolution resolution{std::string(name), {}, {}};
+  for (const overlay::Network* each : asker.networks) resolution.networks.push_back(each->name);
   for (const NameDirectory::Found& each : directory_.find(asker, lower(name))) {
     const std::vector<std::string>& names = each.container->second.names;
-    json.object().member("ID", each.container->first);
-    json.member("Name", names.empty() ? std::string() : names.front());
-    json.member("Node", each.container->second.owner.text()).member("Network", each.network->name);
-    json.member("IPv4Address", each.endpoint->address);
-    json.member("IPv6Address", each.endpoint->addressV6);
-    if (each.virtualIp) json.member("VirtualIP", each.virtualIp->text());
-    json.member("Answered", each.leftOut == nullptr);
-    json.member("Reason", std::string_view(each.leftOut ? each.leftOut : "")).endObject();
+    resolution.containers.push_back(
+        {.id = each.container->first,
+         .name = names.empty() ? std::string() : names.front(),
+         .node = std::string(each.container->second.owner.text()),
+         .network = each.network->name,
+         .ipv4Address = each.endpoint->address,
+         .ipv6Address = each.endpoint->addressV6,
+         .virtualIp = each.virtualIp ? std::optional(each.virtualIp->text()) : std::nullopt,
+         .isAnswered = each.leftOut == nullptr,
+         .reason = each.leftOut ? each.leftOut : ""});
   }
-  return json.endList().endObject().text();
+  return resolution;
 }
 
 }  // namespace dns

@@ -16,6 +16,7 @@
 #include <utility>
 #include <vector>
 
+#include "clients/api/network.h"
 #include "cluster/catalog/container_index.h"
 #include "cluster/catalog/controller.h"
 #include "dns/fast_path.h"
@@ -67,7 +68,7 @@ class NameService {
   FastPath& fastPath() { return fastPath_; }
   // What a name means for a container, and why, as JSON; without `container` on all networks.
   // Nothing if there is no such container.
-  std::optional<std::string> explain(std::string_view container, std::string_view name) const;
+  std::optional<api::Resolution> explain(std::string_view container, std::string_view name) const;
 
   const QueryCounts& counts() const { return counts_; }
 

@@ -421,9 +421,8 @@ std::vector<RouteStatus> Balancer::routeStatuses() const {
   return ingress::routeStatuses(plan_, containers_.known(), seen);
 }
 
-std::string Balancer::report() const {
-  base::JsonWriter json;
-  json.object().list("Routes");
+api::Balancer Balancer::report() const {
+  api::Balancer report{{}, {told_.begin(), told_.end()}};
   const Route unreadable{};
   for (const RouteStatus& status : routeStatuses()) {
     const Route& route = status.route ? *status.route : unreadable;
@@ -435,26 +434,30 @@ std::string Balancer::report() const {
     auto refused = done_.refused.find(route.id);
     std::string problem = refused == done_.refused.end() ? route.problem : refused->second.why;
     if (!status.route) problem = status.reason;
-    json.object().member("Name", status.name).member("Rule", route.router.rule);
-    json.member("Priority", route.router.priority).members("Entries", entries);
-    json.member("Service", route.router.service).member("Error", problem);
-    json.member("State", stateName(status.state)).member("Reason", status.reason);
-    json.member("Wanted", status.isWanted).member("Problem", problem).list("Servers");
+    report.routes.push_back({.name = status.name,
+                             .rule = route.router.rule,
+                             .service = route.router.service,
+                             .error = problem,
+                             .priority = static_cast<int64_t>(route.router.priority),
+                             .entries = entries,
+                             .state = std::string(stateName(status.state)),
+                             .reason = status.reason,
+                             .isWanted = status.isWanted,
+                             .servers = {}});
     for (size_t i = 0; i < route.servers.size(); i++) {
       const Server& server = route.servers[i];
       const catalog::ContainerIndex::Entry* entry = parts_.index.find(server.container).entry;
-      json.object().member("Id", server.container);
-      if (entry && !entry->second.names.empty()) json.member("Name", entry->second.names.front());
-      if (!entry) json.member("Name", server.container);
-      json.member("Weight", server.weight).member("Stopping", server.isStopping);
-      json.member("State", stateName(status.servers[i].state));
-      json.member("Reason", status.servers[i].reason).endObject();
+      api::Backend& shown = report.routes.back().servers.emplace_back();
+      shown.id = server.container;
+      if (entry && !entry->second.names.empty()) shown.name = entry->second.names.front();
+      if (!entry) shown.name = server.container;
+      shown.weight = server.weight;
+      shown.isStopping = server.isStopping;
+      shown.state = stateName(status.servers[i].state);
+      shown.reason = status.servers[i].reason;
     }
-    json.endList().endObject();
   }
-  const std::vector<std::string> errors(told_.begin(), told_.end());
-  json.endList().members("Errors", errors).members("Problems", errors);
-  return json.endObject().text();
+  return report;
 }
 
 }  // namespace ingress

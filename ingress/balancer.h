@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "clients/api/network.h"
 #include "cluster/catalog/container_index.h"
 #include "cluster/catalog/controller.h"
 #include "cluster/catalog/object_store.h"
@@ -91,7 +92,7 @@ class Balancer {
   // The result refers to the current plan.
   std::vector<RouteStatus> routeStatuses() const;
   // GET /drover/balance: what is sent where, and why not, JSON.
-  std::string report() const;
+  api::Balancer report() const;
   // For `docker info`: certificates that are about to end, and ports that others have taken.
   std::vector<std::string> warnings() const;
   // For the response to a create: the routes that would not be served, and why.

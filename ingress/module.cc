@@ -19,15 +19,15 @@ bool isPrivileged(const catalog::Restrictions& restrictions, const std::string& 
          restrictions.protectedObjects->isPrivileged(container);
 }
 
-Weights weightsIn(const catalog::ObjectStore& store) {
-  return store.get(weightsKind).value_or(Weights());
+api::Weights shownWeights(const catalog::ObjectStore& store) {
+  const Weights weights = store.get(weightsKind).value_or(Weights());
+  return {weights.begin(), weights.end()};
 }
 
 // Returns the containers that these changes name, by their own names or by their services.
 std::vector<allowlist::Reference> weightedContainers(const catalog::Context& c,
-                                                     std::string_view changes) {
-  const rapidjson::Document json = base::parseJson(changes);
-  auto isNamed = [&json](const std::string& name) { return base::member(json, name.c_str()); };
+                                                     const api::WeightChanges& changes) {
+  auto isNamed = [&changes](const std::string& name) { return changes.contains(name); };
   std::vector<allowlist::Reference> containers;
   for (const cluster::Node& node : c.nodes.nodes()) {
     for (const auto& [id, entry] : c.index.of(node.id)) {
@@ -40,18 +40,19 @@ std::vector<allowlist::Reference> weightedContainers(const catalog::Context& c,
   return containers;
 }
 
-base::Task<std::string> setWeights(Module& ingress, std::string changes, bool isAdmin) {
+base::Task<api::Weights> setWeights(Module& ingress, api::WeightChanges changes, bool isAdmin) {
   if (!isAdmin)
     co_await catalog::requireUnprotected(ingress.c.restrictions,
                                          weightedContainers(ingress.c, changes));
   co_await ingress.changeWeights(std::move(changes));
-  co_return encode(weightsIn(ingress.c.store));
+  co_return shownWeights(ingress.c.store);
 }
 
-base::Task<std::string> takeOver(Module& ingress) {
-  std::string accepted = co_await ingress.takeover.accept();
+base::Task<api::Takeover> takeOver(Module& ingress) {
+  api::Takeover takeover;
+  takeover.accepted = co_await ingress.takeover.accept();
   co_await ingress.withdrawal.tellAll();
-  co_return accepted;
+  co_return takeover;
 }
 
 // The other node's side of Withdrawal::tellAll(). A busy node may receive the sender's records
@@ -138,20 +139,21 @@ Module::Module(catalog::Context& context, overlay::Module& overlay, const Balanc
   c.warnings.emplace_back([this] { return balancer.warnings(); });
   addMetrics(ports, balancer, c.metrics);
 
-  c.routes.add({"GET", "/drover/balance", "balancer.read",
+  c.routes.add({"GET", "/drover/balance", "balancer.read", catalog::Target::viewed,
                 "Lists the load balancer's routes with their backends and errors."},
                [this](const auto&) { return balancer.report(); });
-  c.routes.add({"GET", "/drover/balance/weights", "balancer.read",
+  c.routes.add({"GET", "/drover/balance/weights", "balancer.read", catalog::Target::viewed,
                 "Returns the backend weights that override labels."},
-               [this](const auto&) { return encode(weightsIn(c.store)); });
-  c.routes.add(
-      {"POST", "/drover/balance/weights", "balancer.update",
-       R"(Changes weights atomically. Body: `{"blue": 0, "green": 1, "old": null}`; `null` restores the default.)",
+               [this](const auto&) { return shownWeights(c.store); });
+  c.routes.add<api::WeightChanges>(
+      {"POST", "/drover/balance/weights", "balancer.update", catalog::Target::inBody,
+       "Changes the weights of containers and services by name, atomically. `null` restores the "
+       "default.",
        maxWeightChanges},
-      [this](const auto& request) {
-        return setWeights(*this, request.body, request.principal.isAdmin());
+      [this](const auto& request, const auto& body) {
+        return setWeights(*this, body, request.principal.isAdmin());
       });
-  c.routes.add({"POST", "/drover/balance/take-over", "balancer.take-over",
+  c.routes.add({"POST", "/drover/balance/take-over", "balancer.take-over", catalog::Target::none,
                 "Lets the load balancer serve another proxy's routes without that proxy's own "
                 "access control."},
                [this](const auto&) { return takeOver(*this); });
@@ -165,7 +167,7 @@ base::Task<> Module::settled() {
   co_await ports.settled();
 }
 
-base::Task<> Module::changeWeights(std::string changes) {
+base::Task<> Module::changeWeights(api::WeightChanges changes) {
   auto change = [&changes](std::optional<Weights>& weights) {
     base::Result<Weights> changed = withChanges(weights.value_or(Weights()), changes);
     if (!changed.ok()) throw base::ApiError(400, changed.why());

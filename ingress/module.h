@@ -31,7 +31,7 @@ struct Module {
   // Waits until HAProxy and the kernel do what this node knows now.
   base::Task<> settled();
   // Applies changes as withChanges() takes them, and waits until all nodes use the new weights.
-  base::Task<> changeWeights(std::string changes);
+  base::Task<> changeWeights(api::WeightChanges changes);
   // Returns why each route cannot serve, by name, except for routes that the user has stopped.
   std::map<std::string, std::string> failingRoutes() const;
   // Returns when this node's certificates expire, by name, in seconds since 1970. It lists only

@@ -79,7 +79,7 @@ base::Task<> ProxyTakeover::reconcile() {
   co_await context_.store.update(proxyGuardsKind, "", change, catalog::Wait::quorum);
 }
 
-base::Task<std::string> ProxyTakeover::accept() {
+base::Task<std::vector<std::string>> ProxyTakeover::accept() {
   std::vector<std::string> accepted;
   const auto acceptAll = [&accepted](std::optional<ProxyGuards>& stored) {
     accepted.clear();
@@ -90,8 +90,7 @@ base::Task<std::string> ProxyTakeover::accept() {
     return !accepted.empty();
   };
   co_await context_.store.update(proxyGuardsKind, "", acceptAll);
-  base::JsonWriter json;
-  co_return json.object().members("Accepted", accepted).endObject().text();
+  co_return accepted;
 }
 
 }  // namespace ingress

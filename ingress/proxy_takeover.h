@@ -21,7 +21,7 @@ class ProxyTakeover {
   // Reports that the load balancer's plan may have changed.
   void planChanged() { controller_.wake(); }
   // Lets the load balancer serve without the stored guards. Returns the response's body.
-  base::Task<std::string> accept();
+  base::Task<std::vector<std::string>> accept();
 
  private:
   bool hasEntry(const std::string& container, Entry::Kind kind) const;

@@ -3,21 +3,28 @@
 #include <algorithm>
 
 #include "base/api_error.h"
+#include "clients/api/network.h"
 #include "overlay/shown_networks.h"
 
 namespace overlay {
 namespace {
 
-base::Task<std::string> meshReport(catalog::Context& c, DataPath& dataPath, std::string name) {
+base::Task<base::Encoded<api::Mesh>> meshReport(catalog::Context& c, DataPath& dataPath,
+                                                std::string name) {
   const std::vector<cluster::Node> nodes = c.nodes.nodes();
   const auto node = std::ranges::find_if(nodes, [&](const cluster::Node& each) {
     return each.name == name || each.id.text() == name;
   });
   if (!name.empty() && node == nodes.end()) throw base::ApiError(404, "no such node: " + name);
-  if (name.empty() || node->self) co_return co_await dataPath.report();
+  base::Encoded<api::Mesh> mesh;
+  if (name.empty() || node->self) {
+    mesh.json = co_await dataPath.report();
+    co_return mesh;
+  }
   catalog::NodeReply reply = co_await c.nodeClient.get(*node, "/drover/v1/network");
   if (reply.status != 200) throw base::ApiError(503, "node " + name + ": " + reply.why());
-  co_return std::move(reply.body);
+  mesh.json = std::move(reply.body);
+  co_return mesh;
 }
 
 }  // namespace
@@ -61,8 +68,8 @@ Module::Module(catalog::Context& c, const NetworkSettings& given, const cluster:
                   "1 if the kernel's network configuration could not be applied, otherwise 0.",
                   [this] { return dataPath.fault().empty() ? 0 : 1; });
 
-  c.routes.add({"GET", "/drover/network", "cluster.diagnose",
-                "Shows how this node reaches each other node through the mesh. Query: `node`, for "
+  c.routes.add({"GET", "/drover/network?node", "cluster.diagnose", catalog::Target::none,
+                "Shows how this node reaches each other node through the mesh. `node` selects "
                 "another node's view."},
                [this, &c](const auto& request) {
                  return meshReport(c, dataPath, request.query.value("node"));

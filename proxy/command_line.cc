@@ -213,6 +213,8 @@ std::string reference(std::string_view form) {
     text = labels::reference();
   } else if (form == "cli") {
     text = cli::commandReference();
+  } else if (form == "openapi") {
+    text = openApiReference();
   } else if (form == "routes") {
     text = routeReference();
   } else if (form == "metrics") {
@@ -222,7 +224,7 @@ std::string reference(std::string_view form) {
   } else {
     throw ConfigError(
         {"--print-reference: " + inQuotes(form) +
-         " is not markdown, man, man-file, yaml, labels, cli, routes, metrics or events"});
+         " is not markdown, man, man-file, yaml, labels, cli, openapi, routes, metrics or events"});
   }
   return text;
 }

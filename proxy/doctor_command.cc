@@ -32,8 +32,7 @@ int doctorCommand(const Config& config, std::ostream& out) {
 
   diagnosis::Findings findings = diagnosis::checkHost(facts, shownSettings(config));
   for (diagnosis::Finding& each : findings) each.node = config.name;
-  out << cli::doctorText(base::parseJson(diagnosis::encodeReport(findings, {}, "")),
-                         cli::stdoutTakesColor());
+  out << cli::doctorText(diagnosis::reportOf(findings, {}, ""), cli::stdoutTakesColor());
   return diagnosis::worstOf(findings) == diagnosis::Severity::failure ? 1 : 0;
 }
 

@@ -122,7 +122,9 @@ class Daemon : catalog::Daemon {
       metricsServer_.emplace(
           loop_, *config_.metricsListen, parts_.metrics,
           [this] { return parts_.ingress.balancer.statistics(); },
-          [this] { return balancePage(parts_.ingress.balancer.report(), config_.name); },
+          [this] {
+            return balancePage(base::encodeJson(parts_.ingress.balancer.report()), config_.name);
+          },
           parts_.monitoring.targets, log_);
     if (config_.webhookListen)
       webhookServer_.emplace(parts_.context, *config_.webhookListen, parts_.services.webhooks,

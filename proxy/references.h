@@ -6,7 +6,7 @@
 
 namespace proxy {
 
-// Throws std::logic_error if a route of drover's own has no description.
+std::string openApiReference();
 std::string routeReference();
 std::string metricReference();
 std::string eventReference();

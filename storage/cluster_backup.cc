@@ -10,6 +10,7 @@
 #include "storage/restarts.h"
 #include "workloads/hooks/target.h"
 #include "workloads/orchestrator/model/container_labels.h"
+#include "workloads/services/webhooks/webhook.h"
 
 namespace storage {
 namespace {

@@ -7,6 +7,8 @@
 #include "storage/freezer.h"
 #include "storage/jobs/groups.h"
 #include "storage/jobs/lost_volumes.h"
+#include "workloads/orchestrator/failover/fencing.h"
+#include "workloads/volumes/volume_conflicts.h"
 
 namespace storage {
 namespace {

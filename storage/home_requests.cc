@@ -22,40 +22,56 @@ void warnOfNamesakes(const Site& site, const Volume& volume, const std::string& 
   }
 }
 
+// These find what is wrong with a request before its job starts.
+void checkRequest(const Site&, const api::NewSnapshot& snapshot) {
+  if (!snapshot.name.empty() && (!isPlainName(snapshot.name) || snapshot.name == "latest"))
+    throw base::ApiError(
+        400,
+        "a snapshot's name consists of letters, digits, '_', '.' and '-', and is not \"latest\"");
+}
+
+void checkRequest(const Site& site, const api::VolumeMove& move) {
+  site.peers.resolve(move.node);
+}
+
+void checkRequest(const Site& site, const auto& body) {
+  if constexpr (requires { body.node; }) {
+    if (!body.node.empty()) site.peers.resolve(body.node);
+  }
+}
+
 }  // namespace
 
-std::string homeRequest(const std::string& volume, const std::string& body, bool isAdmin) {
-  return base::JsonWriter()
-      .object()
-      .member("Volume", volume)
-      .member("Body", body)
-      .member("Admin", isAdmin)
-      .endObject()
-      .text();
-}
-
-rapidjson::Document requestObject(std::string_view body) {
-  rapidjson::Document json = base::parseJson(body.empty() ? "{}" : body);
-  if (!json.IsObject()) throw base::ApiError(400, "the request body is not a JSON object");
-  return json;
-}
-
-int64_t requestedTimeMs(const rapidjson::Value& json) {
-  const rapidjson::Value& at = base::child(json, "At");
-  if (at.IsNull()) return INT64_MAX;
+int64_t requestedTimeMs(const base::RawJson& at) {
+  if (at.text.empty()) return INT64_MAX;
+  const rapidjson::Document json = base::parseJson(at.text);
   const std::optional<int64_t> seconds =
-      at.IsUint() ? at.GetUint()
-                  : base::parseTime(std::string(base::text(json, "At")), base::unixTime());
+      json.IsUint() ? json.GetUint()
+                    : base::parseTime(json.IsString() ? std::string(base::asText(json)) : "",
+                                      base::unixTime());
   if (!seconds || *seconds < 0 || *seconds > UINT32_MAX)
     throw base::ApiError(400, "invalid time; use a form such as 2026-01-31T12:00:00Z or 90m");
   return *seconds * 1000 + 999;
 }
 
-HomeRequests::Forwarded::Forwarded(std::string_view request) {
-  const rapidjson::Document json = base::parseJson(request);
-  name = base::text(json, "Volume");
-  body = requestObject(base::text(json, "Body"));
-  isAdmin = base::isTrue(json, "Admin");
+template <class Body>
+HomeRequests::Forwarded<Body>::Forwarded(std::string_view request) {
+  const auto sent = base::decodeJson<HomeRequest>(base::parseJson(request));
+  name = sent.volume;
+  body = base::decodeJson<Body>(base::parseJson(sent.body));
+  isAdmin = sent.isAdmin;
+}
+
+template <class Body>
+void HomeRequests::addJob(const char* kind, Run<Body> run) {
+  site_.peers.handle(kind, std::bind_front(&HomeRequests::start<Body>, this, kind, run));
+}
+
+template <class Body>
+base::Task<std::string> HomeRequests::start(const char* kind, Run<Body> run, std::string request) {
+  const Forwarded<Body> asked(request);
+  checkRequest(site_, asked.body);
+  co_return base::encodeJson(jobs_.start(kind, asked.name, std::bind_front(run, this, asked)));
 }
 
 HomeRequests::HomeRequests(Site& site, Operations& operations, Failover& failover, Jobs& jobs)
@@ -66,12 +82,12 @@ HomeRequests::HomeRequests(Site& site, Operations& operations, Failover& failove
   site.peers.handle("restore-new", [this](std::string request) {
     return restoreNewVolume(site_, operations_, std::move(request), nullptr);
   });
-  const std::map<std::string, Run> kinds{
-      {"snapshot", &HomeRequests::runSnapshot}, {"restore", &HomeRequests::runRestore},
-      {"move", &HomeRequests::runMove},         {"verify", &HomeRequests::runVerify},
-      {"promote", &HomeRequests::runPromote},   {"accept", &HomeRequests::runAccept}};
-  for (const auto& [kind, run] : kinds)
-    site.peers.handle(kind, std::bind_front(&HomeRequests::start, this, kind, run));
+  addJob("snapshot", &HomeRequests::runSnapshot);
+  addJob("restore", &HomeRequests::runRestore);
+  addJob("move", &HomeRequests::runMove);
+  addJob("verify", &HomeRequests::runVerify);
+  addJob("promote", &HomeRequests::runPromote);
+  addJob("accept", &HomeRequests::runAccept);
 }
 
 base::Task<std::string> HomeRequests::adopt(std::string request) {
@@ -89,9 +105,8 @@ base::Task<std::string> HomeRequests::release(std::string request) {
 }
 
 base::Task<std::string> HomeRequests::update(std::string request) {
-  const Forwarded asked(request);
-  const std::map<std::string, std::string> given = base::textMap(asked.body, "Add");
-  const labels::Labels added(given.begin(), given.end());
+  const Forwarded<api::VolumeUpdate> asked(request);
+  const labels::Labels added(asked.body.add.begin(), asked.body.add.end());
   for (const auto& [key, value] : added) {
     const bool isPolicy = labels::storageLabelsOf({{key, value}}).contains(key) ||
                           (key == labels::volumesLabel && value == "keep");
@@ -102,8 +117,8 @@ base::Task<std::string> HomeRequests::update(std::string request) {
     }
   }
   const std::string id = co_await operations_.adoption.adopt(asked.name);
-  co_await changeLabels(id, added, base::texts(asked.body, "Remove"));
-  co_return shownVolume(site_, site_.volumes.get(id));
+  co_await changeLabels(id, added, asked.body.remove);
+  co_return base::encodeJson(shownVolume(site_, site_.volumes.get(id)));
 }
 
 base::Task<> HomeRequests::changeLabels(std::string id, labels::Labels added,
@@ -123,17 +138,6 @@ base::Task<> HomeRequests::changeLabels(std::string id, labels::Labels added,
     return true;
   };
   co_await site_.volumes.update(std::move(id), std::move(change), catalog::Wait::allNodes);
-}
-
-base::Task<std::string> HomeRequests::start(std::string kind, Run run, std::string request) {
-  const Forwarded asked(request);
-  const std::string name = asked.text("Name");
-  if (kind == "snapshot" && !name.empty() && (!isPlainName(name) || name == "latest"))
-    throw base::ApiError(
-        400,
-        "a snapshot's name consists of letters, digits, '_', '.' and '-', and is not \"latest\"");
-  if (kind == "move" || !asked.text("Node").empty()) site_.peers.resolve(asked.text("Node"));
-  co_return jobs_.start(kind, asked.name, std::bind_front(run, this, request));
 }
 
 base::Task<std::string> HomeRequests::reported(std::string id, std::string activity,
@@ -159,10 +163,9 @@ base::Task<> HomeRequests::awaitReplica(std::string id) {
   }
 }
 
-base::Task<> HomeRequests::runSnapshot(std::string request, Job& job) {
-  const Forwarded asked(request);
-  const Snapshot kind{.id = "", .name = asked.text("Name"), .isManual = true};
-  const bool backsUp = base::isTrue(asked.body, "Backup");
+base::Task<> HomeRequests::runSnapshot(Forwarded<api::NewSnapshot> asked, Job& job) {
+  const Snapshot kind{.id = "", .name = asked.body.name, .isManual = true};
+  const bool backsUp = asked.body.backsUp;
   if (const Volume* known = site_.volumes.named(asked.name);
       backsUp && known && known->policy.backupTarget.empty())
     throw base::ApiError(409, "volume " + asked.name + " has no label io.drover.backup.target");
@@ -175,7 +178,7 @@ base::Task<> HomeRequests::runSnapshot(std::string request, Job& job) {
     co_await changeLabels(id, replica, std::vector<std::string>());
   }
   std::vector<Volume> group{site_.volumes.get(id)};
-  if (!base::isTrue(asked.body, "Only")) group = snapshotGroupOf(site_, group.front());
+  if (!asked.body.isAlone) group = snapshotGroupOf(site_, group.front());
   for (Volume& each : group) {
     co_await awaitReplica(each.id);
     each = site_.volumes.get(each.id);
@@ -203,21 +206,20 @@ base::Task<> HomeRequests::runSnapshot(std::string request, Job& job) {
   co_await operations_.clusterBackup.saveAll();
 }
 
-base::Task<> HomeRequests::runRestore(std::string request, Job& job) {
-  const Forwarded asked(request);
+base::Task<> HomeRequests::runRestore(Forwarded<api::VolumeRestore> asked, Job& job) {
   const Volume volume = site_.volumes.namedOrRemoved(asked.name);
-  const std::string to = asked.text("To");
-  const bool isAlone = base::isTrue(asked.body, "Only");
+  const std::string& to = asked.body.to;
+  const bool isAlone = asked.body.isAlone;
   warnOfNamesakes(site_, volume, asked.name, job);
   std::vector<RestoreSource> sources(1);
   if (isAlone) {
     sources.front() =
-        co_await findSource(site_, volume, asked.text("Snapshot"), requestedTimeMs(asked.body));
+        co_await findSource(site_, volume, asked.body.snapshot, requestedTimeMs(asked.body.at));
   } else {
-    sources.front() = co_await findGroupSource(site_, volume, asked.text("Snapshot"),
-                                               requestedTimeMs(asked.body), job.warnings);
+    sources.front() = co_await findGroupSource(site_, volume, asked.body.snapshot,
+                                               requestedTimeMs(asked.body.at), job.warnings);
   }
-  if (!isAlone && to.empty()) requireWholeGroup(site_, sources.front(), asked.text("Snapshot"));
+  if (!isAlone && to.empty()) requireWholeGroup(site_, sources.front(), asked.body.snapshot);
   const Snapshot snapshot = sources.front().snapshot;
   if (!isAlone && (to.empty() || (volume.removed && to == volume.name))) {
     sources = co_await withItsGroup(site_, sources.front(), job.warnings);
@@ -235,9 +237,8 @@ base::Task<> HomeRequests::runRestore(std::string request, Job& job) {
   co_await restoreUnderName(site_, operations_, std::move(sources), to, job);
 }
 
-base::Task<> HomeRequests::runMove(std::string request, Job& job) {
-  const Forwarded asked(request);
-  const std::string node = site_.peers.resolve(asked.text("Node"));
+base::Task<> HomeRequests::runMove(Forwarded<api::VolumeMove> asked, Job& job) {
+  const std::string node = site_.peers.resolve(asked.body.node);
   job.isCommitted = [this, name = asked.name] {
     const Volume* volume = site_.volumes.named(name);
     return volume && (site_.volumes.handoverOf(*volume) || !site_.isHome(*volume));
@@ -247,8 +248,7 @@ base::Task<> HomeRequests::runMove(std::string request, Job& job) {
 }
 
 // One failure does not keep the other places from being checked and repaired.
-base::Task<> HomeRequests::runVerify(std::string request, Job& job) {
-  const Forwarded asked(request);
+base::Task<> HomeRequests::runVerify(Forwarded<api::VolumeVerification> asked, Job& job) {
   const Volume volume = site_.volumes.namedOrRemoved(asked.name);
   std::string errors;
   std::vector<std::pair<std::string, base::Task<std::string>>> steps;
@@ -267,7 +267,7 @@ base::Task<> HomeRequests::runVerify(std::string request, Job& job) {
                                   checkTarget(site_, volume.id, true)));
     }
   }
-  if (base::isTrue(asked.body, "Drill"))
+  if (asked.body.runsDrill)
     steps.emplace_back("Restoring the newest backup",
                        reported(volume.id, activity::drill, "backup-failed",
                                 runDrill(site_, volume.id, job.reporter())));
@@ -283,20 +283,18 @@ base::Task<> HomeRequests::runVerify(std::string request, Job& job) {
   if (!errors.empty()) throw std::runtime_error(errors);
 }
 
-base::Task<> HomeRequests::runPromote(std::string request, Job& job) {
-  const Forwarded asked(request);
+base::Task<> HomeRequests::runPromote(Forwarded<api::VolumePromotion> asked, Job& job) {
   const Volume volume = site_.volumes.namedOrRemoved(asked.name);
   job.isCommitted = [this, id = volume.id, epoch = volume.epoch] {
     const Volume* now = site_.volumes.find(id);
     return now && now->epoch != epoch;
   };
-  const std::string node =
-      asked.text("Node").empty() ? "" : site_.peers.resolve(asked.text("Node"));
+  const std::string node = asked.body.node.empty() ? "" : site_.peers.resolve(asked.body.node);
   job.result = co_await failover_.promote(volume.id, node, job.reporter());
 }
 
-base::Task<> HomeRequests::runAccept(std::string request, Job& job) {
-  const std::string id = site_.volumes.namedOrRemoved(Forwarded(request).name).id;
+base::Task<> HomeRequests::runAccept(Forwarded<api::Empty> asked, Job& job) {
+  const std::string id = site_.volumes.namedOrRemoved(asked.name).id;
   job.result = co_await acceptLost(site_, id, job.reporter());
 }
 

@@ -4,42 +4,53 @@
 
 #include <string>
 
+#include "clients/api/storage.h"
 #include "storage/failover.h"
 #include "storage/operations.h"
 
 namespace storage {
 
-// Returns the request of the peer operations "update", "snapshot", "restore", "move", "verify",
-// "promote" and "accept". `body` is the client's.
-std::string homeRequest(const std::string& volume, const std::string& body, bool isAdmin = false);
-// An empty body is an empty object. Both throw base::ApiError.
-rapidjson::Document requestObject(std::string_view body);
-// Returns the member At in milliseconds since 1970, or INT64_MAX without it.
-int64_t requestedTimeMs(const rapidjson::Value& json);
+// The request of the peer operations "update", "snapshot", "restore", "move", "verify", "promote"
+// and "accept".
+struct HomeRequest {
+  std::string volume;
+  std::string body;  // the client's, in JSON
+  bool isAdmin = false;
+  void fields(base::Fields& f) { f("Volume", volume)("Body", body)("Admin", isAdmin); }
+};
+
+// Returns milliseconds since 1970, or INT64_MAX without a time. Throws base::ApiError.
+int64_t requestedTimeMs(const base::RawJson& at);
 
 class HomeRequests {
  public:
   HomeRequests(Site& site, Operations& operations, Failover& failover, Jobs& jobs);
 
  private:
+  // A HomeRequest with its body decoded.
+  template <class Body>
   struct Forwarded {
-    std::string name;
-    rapidjson::Document body;
-    bool isAdmin = false;
     explicit Forwarded(std::string_view request);
-    std::string text(const char* member) const { return std::string(base::text(body, member)); }
+    std::string name;
+    Body body;
+    bool isAdmin = false;
   };
-  using Run = base::Task<> (HomeRequests::*)(std::string request, Job& job);
+  template <class Body>
+  using Run = base::Task<> (HomeRequests::*)(Forwarded<Body> asked, Job& job);
+  template <class Body>
+  void addJob(const char* kind, Run<Body> run);
+  template <class Body>
+  base::Task<std::string> start(const char* kind, Run<Body> run, std::string request);
+
   base::Task<std::string> update(std::string request);
-  base::Task<std::string> start(std::string kind, Run run, std::string request);
   base::Task<std::string> adopt(std::string request);
   base::Task<std::string> release(std::string request);
-  base::Task<> runSnapshot(std::string request, Job& job);
-  base::Task<> runRestore(std::string request, Job& job);
-  base::Task<> runMove(std::string request, Job& job);
-  base::Task<> runVerify(std::string request, Job& job);
-  base::Task<> runPromote(std::string request, Job& job);
-  base::Task<> runAccept(std::string request, Job& job);
+  base::Task<> runSnapshot(Forwarded<api::NewSnapshot> asked, Job& job);
+  base::Task<> runRestore(Forwarded<api::VolumeRestore> asked, Job& job);
+  base::Task<> runMove(Forwarded<api::VolumeMove> asked, Job& job);
+  base::Task<> runVerify(Forwarded<api::VolumeVerification> asked, Job& job);
+  base::Task<> runPromote(Forwarded<api::VolumePromotion> asked, Job& job);
+  base::Task<> runAccept(Forwarded<api::Empty> asked, Job& job);
   base::Task<> awaitReplica(std::string id);
   base::Task<> changeLabels(std::string id, labels::Labels added, std::vector<std::string> removed);
   // Makes the task's error the volume's.

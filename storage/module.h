@@ -13,6 +13,7 @@
 #include "storage/restarts.h"
 #include "storage/views.h"
 #include "workloads/hooks/module.h"
+#include "workloads/services/module.h"
 
 namespace storage {
 
@@ -21,8 +22,12 @@ struct Module {
          orchestrator::Module& orchestrator, services::Module& services, hooks::Module& hooks,
          const StorageSettings& settings, const orchestrator::HealingSettings& healing,
          const std::string& stateDir, const HostPrograms& programs)
-      : site(c, placement.scheduler, volumes.claims, orchestrator, services, hooks.runner, settings,
-             healing, stateDir, programs) {
+      : site(c, placement.scheduler, volumes.claims,
+             {orchestrator.creation, orchestrator.relocation, orchestrator.lostAfter,
+              orchestrator.lostHosts, orchestrator.healing},
+             {services.directory, services.access, services.events, services.volumeHomes,
+              services.tasks},
+             hooks.runner, settings, healing, stateDir, programs) {
     c.local.setGate(gate);
     orchestrator.localCreate.setVolumeProvider(operations.admission);
     auto tellScheduler = [this] { site.scheduler.setManagedVolumes(managedVolumes(site)); };

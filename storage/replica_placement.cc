@@ -2,6 +2,7 @@
 
 #include "base/wall_clock.h"
 #include "cluster/catalog/container_spec.h"
+#include "workloads/volumes/volume_conflicts.h"
 
 namespace storage {
 namespace {

@@ -1,7 +1,6 @@
 #include "storage/requests.h"
 
 #include "base/fault.h"
-#include "base/request_members.h"
 #include "base/url.h"
 #include "cluster/catalog/unprotected.h"
 #include "docker/internal_objects.h"
@@ -23,15 +22,30 @@ void requireVolumeName(const std::string& name) {
     throw base::ApiError(400, "\"" + name + "\" is not a valid name for a volume");
 }
 
+std::string homeRequest(const catalog::ApiRequest& request, std::string body) {
+  return base::encodeJson(
+      HomeRequest{request.object, std::move(body), request.principal.isAdmin()});
+}
+
+api::Job jobIn(const std::string& response) {
+  return base::decodeJson<api::Job>(base::parseJson(response));
+}
+
+// The part of Docker's request to create a volume that concerns this folder.
+struct LabeledVolume {
+  api::TextMap labels;
+  void fields(base::Fields& f) { f("Labels", labels); }
+};
+
 }  // namespace
 
 Requests::Requests(Site& site, Operations& operations, Failover& failover)
     : site_(site),
       operations_(operations),
-      jobs_(site.context, site.peers),
+      jobs_(site.context, site.peers, std::bind_front(&Requests::admit, this)),
       home_(site, operations, failover, jobs_),
       prunes_(base::tellFaults(site.context.log, "prune of snapshots")) {
-  jobs_.guardCancels(std::bind_front(&Requests::admit, this));
+  site.context.routes.guard(catalog::Target::volume, std::bind_front(&Requests::admit, this));
   addVolumeRoutes();
   addBackupRoutes();
 }
@@ -39,102 +53,80 @@ Requests::Requests(Site& site, Operations& operations, Failover& failover)
 void Requests::addVolumeRoutes() {
   catalog::ApiRoutes& routes = site_.context.routes;
   using Request = const catalog::ApiRequest&;
-  auto toHome = [this](const char* operation) {
-    return [this, operation](Request request) {
-      return admitted(request, forward(operation, request.object, request.body));
+  constexpr auto viewed = catalog::Target::viewed, volume = catalog::Target::volume;
+  const auto jobAtHome = [this](const char* operation) {
+    return [this, operation](Request request, const auto& body) {
+      return startAtHome(operation, request, base::encodeRequest(body));
     };
   };
   routes.add(
-      {"GET", "/drover/volumes", "volume.read",
-       "Lists the volumes that have a storage policy. Query: `removed`."},
+      {"GET", "/drover/volumes?removed:boolean", "volume.read", viewed,
+       "Lists the volumes that have a storage policy."},
       [this](Request request) { return shownVolumes(site_, request.query.flag("removed")); });
+  routes.add<api::VolumeUpdate>({"POST", "/drover/volumes/{name}/update", "volume.update", volume,
+                                 "Overrides storage labels.", maxStorageRequest},
+                                std::bind_front(&Requests::update, this));
   routes.add(
-      {"POST", "/drover/volumes/{name}/update", "volume.update",
-       "Overrides storage labels. Body: `Add` (an object), `Remove` (a list).", maxStorageRequest},
-      toHome("update"));
-  routes.declareMembers("Add:map Remove:list");
-  routes.add(
-      {"GET", "/drover/volumes/{name}/snapshots", "volume.read",
-       "Lists snapshots, oldest first. Query: `backups`."},
+      {"GET", "/drover/volumes/{name}/snapshots?backups:boolean", "volume.read", viewed,
+       "Lists snapshots, oldest first."},
       [this](Request request) { return snapshots(request.object, request.query.flag("backups")); });
-  routes.add({"POST", "/drover/volumes/{name}/snapshots", "volume.snapshot",
-              "Starts a job that takes a snapshot of the volume and its group. Body: `Name`, "
-              "`Backup`, `Only`.",
-              maxStorageRequest, 202},
-             toHome("snapshot"));
-  routes.declareMembers("Name:text Backup:flag Only:flag");
-  routes.add(
-      {"POST", "/drover/volumes/{name}/restore", "volume.restore",
-       "Starts a job that restores a snapshot. Body: `Snapshot`, `At`, `To`, `Node`, `Only`.",
+  routes.add<api::NewSnapshot>(
+      {"POST", "/drover/volumes/{name}/snapshots", "volume.snapshot", volume,
+       "Starts a job that takes a snapshot of the volume and its group.", maxStorageRequest, 202},
+      jobAtHome("snapshot"));
+  routes.add<api::VolumeRestore>(
+      {"POST", "/drover/volumes/{name}/restore", "volume.restore", volume,
+       "Starts a job that restores a snapshot.", maxStorageRequest, 202},
+      std::bind_front(&Requests::restore, this));
+  routes.add<api::VolumeVerification>(
+      {"POST", "/drover/volumes/{name}/verify", "volume.verify", volume,
+       "Starts a job that checks the replicas, the snapshots and the backups.", maxStorageRequest,
+       202},
+      jobAtHome("verify"));
+  routes.add<api::VolumeMove>(
+      {"POST", "/drover/volumes/{name}/move", "volume.move", volume,
+       "Starts a job that moves the volume and its containers.", maxStorageRequest, 202},
+      std::bind_front(&Requests::move, this));
+  routes.add<api::VolumePromotion>(
+      {"POST", "/drover/volumes/{name}/promote", "volume.promote", volume,
+       "Starts a job that makes a replica the home, if that is down or has lost the volume.",
        maxStorageRequest, 202},
-      [this](Request request) {
-        return admitted(request,
-                        restore(request.object, request.body, request.principal.isAdmin()));
-      });
-  routes.declareMembers("Snapshot:text At To:text Node:text Only:flag");
-  routes.add(
-      {"POST", "/drover/volumes/{name}/verify", "volume.verify",
-       "Starts a job that checks the replicas, the snapshots and the backups. Body: `Drill`.",
-       maxStorageRequest, 202},
-      toHome("verify"));
-  routes.declareMembers("Drill:flag");
-  routes.add({"POST", "/drover/volumes/{name}/move", "volume.move",
-              "Starts a job that moves the volume and its containers. Body: `Node`.",
-              maxStorageRequest, 202},
-             [this](Request request) {
-               return admittedMove(request, forward("move", request.object, request.body));
-             });
-  routes.declareMembers("Node:text");
-  routes.add(
-      {"POST", "/drover/volumes/{name}/promote", "volume.promote",
-       "Starts a job that makes a replica the home, if that is down or has lost the volume. Body: "
-       "`Node`, `AcceptLoss`.",
-       maxStorageRequest, 202},
-      [this](Request request) {
-        return admittedMove(request, promote(request.object, request.body));
-      });
-  routes.declareMembers("Node:text AcceptLoss:flag");
-  routes.add({"POST", "/drover/volumes/{name}/accept", "volume.promote",
+      std::bind_front(&Requests::promote, this));
+  routes.add({"POST", "/drover/volumes/{name}/accept", "volume.promote", volume,
               "Starts a job that saves the replica of a lost volume as a snapshot, and continues "
               "with the files on its home.",
               0, 202},
-             toHome("accept"));
+             [this](Request request) { return startAtHome("accept", request, "{}"); });
 }
 
 void Requests::addBackupRoutes() {
   catalog::ApiRoutes& routes = site_.context.routes;
   using Request = const catalog::ApiRequest&;
-  routes.add({"GET", "/drover/backup/targets", "backup.read", "Lists the backup targets."},
+  constexpr auto none = catalog::Target::none;
+  routes.add({"GET", "/drover/backup/targets", "backup.read", none, "Lists the backup targets."},
              [this](Request) { return listTargets(site_); });
-  routes.add({"POST", "/drover/backup/targets", "backup.update",
-              "Tests and adds a backup target. Body: `Name`, `URL`, `Credentials`, `HostKey`, "
-              "`CACert`, `Options`.",
-              maxStorageRequest, 201},
-             [this](Request request) { return addTarget(site_, request.body); });
-  routes.declareMembers("Name:text URL:text Credentials:text HostKey:text CACert:text Options:map");
-  routes.add({"DELETE", "/drover/backup/targets/{name}", "backup.update",
+  routes.add<api::NewBackupTarget>(
+      {"POST", "/drover/backup/targets", "backup.update", none, "Tests and adds a backup target.",
+       maxStorageRequest, 201},
+      [this](Request, const auto& body) { return addTarget(site_, body); });
+  routes.add({"DELETE", "/drover/backup/targets/{name}", "backup.update", none,
               "Removes a backup target. Its data stays."},
              [this](Request request) { return removeTarget(site_, request.object); });
-  routes.add({"GET", "/drover/backup/key", "backup.key", "Returns the recovery key."},
+  routes.add({"GET", "/drover/backup/key", "backup.key", none, "Returns the recovery key."},
              [this](Request) {
-               const std::string key = recoveryKeyOf(site_);
-               if (key.empty())
+               api::RecoveryKey response{recoveryKeyOf(site_)};
+               if (response.key.empty())
                  throw base::ApiError(
                      404, "the cluster gets its recovery key with its first backup target");
-               return base::JsonWriter().object().member("RecoveryKey", key).endObject().text();
+               return response;
              });
-  routes.add({"POST", "/drover/backup/restore", "backup.restore",
-              "Starts a job that restores a cluster. Body: as for a target, without `Name`, and "
-              "`Key`, `TakeOver`, `At`. With `List`, it only lists the times of the saved states.",
-              maxStorageRequest, 202},
-             [this](Request request) { return restoreCluster(request.body); });
-  routes.declareMembers(
-      "URL:text Credentials:text HostKey:text CACert:text Options:map Key:text TakeOver:flag At "
-      "List:flag");
+  routes.add<api::ClusterRestore>(
+      {"POST", "/drover/backup/restore", "backup.restore", none,
+       "Starts a job that restores a cluster.", maxStorageRequest, 202},
+      [this](Request, const auto& body) { return restoreCluster(body); });
 }
 
-base::Task<> Requests::admit(const catalog::Principal& principal, std::string name) {
-  if (principal.isAdmin()) co_return;
+base::Task<> Requests::admit(std::string name) {
   co_await requireUnprotectedVolume(site_, name);
   const Volume* volume = site_.volumes.named(name);
   const std::vector<Volume> group =
@@ -144,37 +136,22 @@ base::Task<> Requests::admit(const catalog::Principal& principal, std::string na
   }
 }
 
-base::Task<std::string> Requests::admitted(const catalog::ApiRequest& request,
-                                           base::Task<std::string> work) {
-  co_await admit(request.principal, request.object);
-  const std::string to(base::text(requestObject(request.body), "To"));
-  if (!to.empty()) co_await admit(request.principal, to);
-  const Volume* volume = site_.volumes.named(request.object);
-  if (!request.principal.isAdmin() && (!to.empty() || !volume))
-    site_.services.access.requireRoom({.objects = 1});
-  const std::string group(
-      base::text(base::child(requestObject(request.body), "Add"), "io.drover.snapshot.group"));
-  if (!request.principal.isAdmin() && !group.empty() && group != "off" &&
-      (!volume || volume->project.empty()))
-    throw base::ApiError(
-        403, "only an admin can add a volume to a group outside of a Compose project or stack");
-  co_return co_await work;
+// The containers of a volume follow it, and their other volumes follow them.
+base::Task<> Requests::admitCargo(std::string name) {
+  Volume first;
+  first.name = name;
+  first.home = co_await homeOf(name);
+  const Cargo cargo = cargoOf(site_, first);
+  for (const std::string& each : cargo.volumes) co_await requireUnprotectedVolume(site_, each);
+  for (const Follower& each : cargo.containers)
+    co_await catalog::requireUnprotected(site_.context.restrictions,
+                                         allowlist::Reference::Kind::container, each.id);
 }
 
-// The containers of a volume follow it, and their other volumes follow them.
-base::Task<std::string> Requests::admittedMove(const catalog::ApiRequest& request,
-                                               base::Task<std::string> work) {
-  if (!request.principal.isAdmin()) {
-    Volume first;
-    first.name = request.object;
-    first.home = co_await homeOf(request.object);
-    const Cargo cargo = cargoOf(site_, first);
-    for (const std::string& each : cargo.volumes) co_await requireUnprotectedVolume(site_, each);
-    for (const Follower& each : cargo.containers)
-      co_await catalog::requireUnprotected(site_.context.restrictions,
-                                           allowlist::Reference::Kind::container, each.id);
-  }
-  co_return co_await admitted(request, std::move(work));
+// The first request for a volume makes it an object of the cluster.
+void Requests::requireRoom(const catalog::ApiRequest& request, bool createsVolume) const {
+  if (!request.principal.isAdmin() && (createsVolume || !site_.volumes.named(request.object)))
+    site_.services.access.requireRoom({.objects = 1});
 }
 
 base::Task<std::string> Requests::homeOf(std::string name) {
@@ -197,14 +174,39 @@ base::Task<std::string> Requests::homeOf(std::string name) {
   co_return std::string(holders.up.front().id.text());
 }
 
-base::Task<std::string> Requests::forward(std::string operation, std::string name,
-                                          std::string body) {
-  requestObject(body);
-  const std::string home = co_await homeOf(name);
-  co_return co_await site_.peers.call(home, std::move(operation), homeRequest(name, body));
+base::Task<std::string> Requests::callHome(const char* operation,
+                                           const catalog::ApiRequest& request, std::string body) {
+  requireRoom(request, false);
+  const std::string home = co_await homeOf(request.object);
+  co_return co_await site_.peers.call(home, operation, homeRequest(request, std::move(body)));
 }
 
-base::Task<std::string> Requests::snapshots(std::string name, bool withBackups) {
+base::Task<api::Job> Requests::startAtHome(const char* operation,
+                                           const catalog::ApiRequest& request, std::string body) {
+  const std::string job = co_await callHome(operation, request, std::move(body));
+  co_return jobIn(job);
+}
+
+base::Task<api::VolumeStatus> Requests::update(const catalog::ApiRequest& request,
+                                               const api::VolumeUpdate& body) {
+  const Volume* volume = site_.volumes.named(request.object);
+  const auto group = body.add.find("io.drover.snapshot.group");
+  const bool joinsGroup =
+      group != body.add.end() && !group->second.empty() && group->second != "off";
+  if (!request.principal.isAdmin() && joinsGroup && (!volume || volume->project.empty()))
+    throw base::ApiError(
+        403, "only an admin can add a volume to a group outside of a Compose project or stack");
+  const std::string status = co_await callHome("update", request, base::encodeRequest(body));
+  co_return base::decodeJson<api::VolumeStatus>(base::parseJson(status));
+}
+
+base::Task<api::Job> Requests::move(const catalog::ApiRequest& request,
+                                    const api::VolumeMove& body) {
+  if (!request.principal.isAdmin()) co_await admitCargo(request.object);
+  co_return co_await startAtHome("move", request, base::encodeRequest(body));
+}
+
+base::Task<api::SnapshotList> Requests::snapshots(std::string name, bool withBackups) {
   const Volume volume = site_.volumes.namedOrRemoved(name);
   std::vector<std::string> warnings;
   const Places places = withBackups ? Places::all : Places::nodes;
@@ -215,47 +217,53 @@ base::Task<std::string> Requests::snapshots(std::string name, bool withBackups) 
   co_return shownSnapshots(site_, all, warnings);
 }
 
-base::Task<std::string> Requests::restore(std::string name, std::string body, bool isAdmin) {
-  const rapidjson::Document json = requestObject(body);
-  const std::string to(base::text(json, "To"));
-  requestedTimeMs(json);
+base::Task<api::Job> Requests::restore(const catalog::ApiRequest& request,
+                                       const api::VolumeRestore& body) {
+  const std::string& name = request.object;
+  if (!request.principal.isAdmin() && !body.to.empty()) co_await admit(body.to);
+  requireRoom(request, !body.to.empty());
+  requestedTimeMs(body.at);
   const Volume& source = site_.volumes.namedOrRemoved(name);
   std::string node = source.home;
-  if (to.empty()) {
-    if (!base::text(json, "Node").empty()) throw base::ApiError(400, "--node needs --to");
+  if (body.to.empty()) {
+    if (!body.node.empty()) throw base::ApiError(400, "--node needs --to");
     if (source.removed)
       throw base::ApiError(409, "volume " + name + " was removed; restore it with --to " +
                                     (site_.volumes.named(source.name) ? "NEW" : source.name));
   } else {
-    requireVolumeName(to);
+    requireVolumeName(body.to);
     if (!site_.peers.isUp(node)) node = site_.peers.self();
-    if (!base::text(json, "Node").empty()) node = site_.peers.resolve(base::text(json, "Node"));
+    if (!body.node.empty()) node = site_.peers.resolve(body.node);
   }
-  co_return co_await site_.peers.call(node, "restore", homeRequest(name, body, isAdmin));
+  const std::string job =
+      co_await site_.peers.call(node, "restore", homeRequest(request, base::encodeRequest(body)));
+  co_return jobIn(job);
 }
 
-base::Task<std::string> Requests::promote(std::string name, std::string body) {
-  const rapidjson::Document json = requestObject(body);
-  if (!base::isTrue(json, "AcceptLoss"))
+base::Task<api::Job> Requests::promote(const catalog::ApiRequest& request,
+                                       const api::VolumePromotion& body) {
+  const std::string& name = request.object;
+  if (!request.principal.isAdmin()) co_await admitCargo(name);
+  if (!body.acceptsLoss)
     throw base::ApiError(
         400, "a promotion loses the writes since the replica's last sync; pass --accept-loss");
   const Volume& volume = site_.volumes.namedOrRemoved(name);
   if (volume.removed) throw base::ApiError(404, "no such volume: " + name);
   const bool isLost = lostInGroup(site_, volume) && site_.peers.isUp(volume.home);
   const std::string node = isLost ? volume.home : site_.peers.self();
-  co_return co_await site_.peers.call(node, "promote", homeRequest(name, body));
+  const std::string job =
+      co_await site_.peers.call(node, "promote", homeRequest(request, base::encodeRequest(body)));
+  co_return jobIn(job);
 }
 
-std::string Requests::restoreCluster(const std::string& body) {
-  const rapidjson::Document json = requestObject(body);
-  Target target = requestedTarget(json);
+api::Job Requests::restoreCluster(const api::ClusterRestore& body) {
+  Target target = requestedTarget(body);
   target.name = target.url;
-  target.key = recoveryKeyIn(base::text(json, "Key"));
-  if (base::isTrue(json, "List"))
+  target.key = recoveryKeyIn(body.key);
+  if (body.onlyLists)
     return jobs_.start("list-states", "",
                        std::bind_front(listClusterStates, std::ref(site_), std::move(target)));
-  const ClusterRestoreRequest request{std::move(target), base::isTrue(json, "TakeOver"),
-                                      requestedTimeMs(json)};
+  const ClusterRestoreRequest request{std::move(target), body.takesOver, requestedTimeMs(body.at)};
   return jobs_.start("restore-cluster", "",
                      std::bind_front(storage::restoreCluster, std::ref(site_), request));
 }
@@ -295,8 +303,7 @@ base::Task<Requests::Export> Requests::openExport(std::string name, std::string 
 base::Task<std::string> Requests::checkCreate(std::string name, std::string body) {
   if (docker::isInternalName(name)) requireVolumeName(name);
   if (body.find("io.drover.") == body.npos) co_return std::string();
-  const std::map<std::string, std::string> asked = base::textMap(
-      base::parseJson(base::canonicalRequest(std::move(body), "Labels ...")), "Labels");
+  const api::TextMap asked = base::decodeJson<LabeledVolume>(base::parseJson(body)).labels;
   const labels::Labels given(asked.begin(), asked.end());
   if (const auto problem = labels::misspelledVolumeLabel(given))
     throw base::ApiError(400, problem->message());

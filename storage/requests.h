@@ -24,9 +24,8 @@ class Requests {
 
   // ---- for routes with two parameters
 
-  // Refuses a non-admin if the volume is protected, or another one of its group. `principal` must
-  // outlive the task.
-  base::Task<> admit(const catalog::Principal& principal, std::string name);
+  // For a non-admin. Throws if the volume is protected, or another one of its group.
+  base::Task<> admit(std::string name);
   base::Task<> forget(std::string name, std::string reference, bool withBackups);
   // Returns a function that writes the archive.
   using Export = std::function<base::Task<>(Exec::Sink sink)>;
@@ -35,19 +34,21 @@ class Requests {
  private:
   void addVolumeRoutes();
   void addBackupRoutes();
-  // Runs `work` once the volumes that the request names are admitted.
-  base::Task<std::string> admitted(const catalog::ApiRequest& request,
-                                   base::Task<std::string> work);
-  // The same, and the volumes and containers that would follow the volume.
-  base::Task<std::string> admittedMove(const catalog::ApiRequest& request,
-                                       base::Task<std::string> work);
+  base::Task<> admitCargo(std::string name);
+  void requireRoom(const catalog::ApiRequest& request, bool createsVolume) const;
   base::Task<std::string> homeOf(std::string name);
-  // Sends the request, with the volume's name, to its home.
-  base::Task<std::string> forward(std::string operation, std::string name, std::string body);
-  base::Task<std::string> snapshots(std::string name, bool withBackups);
-  base::Task<std::string> restore(std::string name, std::string body, bool isAdmin);
-  base::Task<std::string> promote(std::string name, std::string body);
-  std::string restoreCluster(const std::string& body);
+  base::Task<std::string> callHome(const char* operation, const catalog::ApiRequest& request,
+                                   std::string body);
+  base::Task<api::Job> startAtHome(const char* operation, const catalog::ApiRequest& request,
+                                   std::string body);
+  base::Task<api::VolumeStatus> update(const catalog::ApiRequest& request,
+                                       const api::VolumeUpdate& body);
+  base::Task<api::Job> move(const catalog::ApiRequest& request, const api::VolumeMove& body);
+  base::Task<api::SnapshotList> snapshots(std::string name, bool withBackups);
+  base::Task<api::Job> restore(const catalog::ApiRequest& request, const api::VolumeRestore& body);
+  base::Task<api::Job> promote(const catalog::ApiRequest& request,
+                               const api::VolumePromotion& body);
+  api::Job restoreCluster(const api::ClusterRestore& body);
 
   Site& site_;
   Operations& operations_;

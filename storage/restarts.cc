@@ -7,6 +7,7 @@
 #include "docker/engine_event.h"
 #include "storage/worker/markers.h"
 #include "workloads/orchestrator/model/container_labels.h"
+#include "workloads/volumes/volume_conflicts.h"
 
 namespace storage {
 namespace {

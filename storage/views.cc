@@ -97,65 +97,67 @@ std::vector<std::string> keysOf(const std::map<std::string, std::string>& places
 
 }  // namespace
 
-std::string shownVolume(const Site& site, const Volume& volume) {
+api::VolumeStatus shownVolume(const Site& site, const Volume& volume) {
   const VolumeStatus status = site.reports.of(volume);
-  base::JsonWriter json;
-  json.object().member("Name", volume.name).member("ID", volume.id);
-  json.member("Home", site.peers.nameOf(volume.home)).member("Epoch", volume.epoch);
-  json.member("State", stateOf(site, volume))
-      .members("Policy",
-               volume.validLabels.empty() ? volume.effectiveLabels() : volume.validLabels);
-  std::vector<std::string> group;
-  for (const Volume& each : snapshotGroupOf(site, volume)) group.push_back(each.name);
-  std::ranges::sort(group);
-  json.members("Group", group).list("Replicas");
+  const labels::Labels policy =
+      volume.validLabels.empty() ? volume.effectiveLabels() : volume.validLabels;
+  api::VolumeStatus shown;
+  shown.name = volume.name;
+  shown.id = volume.id;
+  shown.home = site.peers.nameOf(volume.home);
+  shown.epoch = volume.epoch;
+  shown.state = stateOf(site, volume);
+  shown.policy.insert(policy.begin(), policy.end());
+  for (const Volume& each : snapshotGroupOf(site, volume)) shown.group.push_back(each.name);
+  std::ranges::sort(shown.group);
   for (const std::string& node : volume.nodesWith(Role::replica)) {
     const int64_t synced = status.syncedAt.contains(node) ? status.syncedAt.at(node) : 0;
-    json.object()
-        .member("Node", site.peers.nameOf(node))
-        .member("SyncedAt", shownTime(synced / 1000));
-    json.member("AgeSeconds",
-                synced ? std::max<int64_t>(base::unixTime<milliseconds>() - synced, 0) / 1000 : -1)
-        .endObject();
+    const int64_t age =
+        synced ? std::max<int64_t>(base::unixTime<milliseconds>() - synced, 0) / 1000 : -1;
+    shown.replicas.push_back({site.peers.nameOf(node), shownTime(synced / 1000), age});
   }
-  json.endList().member("LastSnapshot", shownTime(status.lastSnapshot));
-  json.member("LastBackup", shownTime(status.lastBackup))
-      .member("LastVerify", shownTime(status.lastVerify));
-  json.member("LastBackupCheck", shownTime(status.lastTargetCheck))
-      .member("LastVerifiedRestore", shownTime(status.lastDrill));
-  json.member("BackupPath", volume.policy.backupTarget.empty() ? "" : "volumes/" + volume.backupId);
-  json.member("LastPauseMs", status.pauseMs).member("LastSentBytes", status.sentBytes);
-  json.member("RemovedAt", shownTime(volume.removed & UINT32_MAX))
-      .member("LastError", lastErrorOf(volume, status));
-  return json.members("Warnings", warningsOf(site, volume, status)).endObject().text();
+  shown.lastSnapshot = shownTime(status.lastSnapshot);
+  shown.lastBackup = shownTime(status.lastBackup);
+  shown.lastVerify = shownTime(status.lastVerify);
+  shown.lastBackupCheck = shownTime(status.lastTargetCheck);
+  shown.lastVerifiedRestore = shownTime(status.lastDrill);
+  shown.backupPath = volume.policy.backupTarget.empty() ? "" : backupPathOf(volume);
+  shown.lastPauseMs = status.pauseMs;
+  shown.lastSentBytes = status.sentBytes;
+  shown.removedAt = shownTime(volume.removed & UINT32_MAX);
+  shown.lastError = lastErrorOf(volume, status);
+  shown.warnings = warningsOf(site, volume, status);
+  return shown;
 }
 
-std::string shownVolumes(const Site& site, bool areRemoved) {
-  std::multimap<std::string, const Volume*> byName;
+std::vector<api::VolumeStatus> shownVolumes(const Site& site, bool areRemoved) {
+  std::vector<api::VolumeStatus> all;
   for (const auto& [id, volume] : site.volumes.all()) {
-    if ((volume.removed != 0) == areRemoved) byName.emplace(volume.name, &volume);
+    if ((volume.removed != 0) == areRemoved) all.push_back(shownVolume(site, volume));
   }
-  base::JsonWriter json;
-  json.list();
-  for (const auto& [name, volume] : byName) json.raw(shownVolume(site, *volume));
-  return json.endList().text();
+  std::ranges::stable_sort(all, {}, &api::VolumeStatus::name);
+  return all;
 }
 
-std::string shownSnapshots(const Site& site, const SnapshotList& snapshots,
-                           const std::vector<std::string>& warnings) {
-  base::JsonWriter json;
-  json.object().list("Snapshots");
+api::SnapshotList shownSnapshots(const Site& site, const SnapshotList& snapshots,
+                                 const std::vector<std::string>& warnings) {
+  api::SnapshotList list{{}, warnings};
   for (const Snapshot& each : snapshots) {
     std::vector<std::string> nodes = keysOf(each.onNodes);
     for (std::string& node : nodes) node = site.peers.nameOf(node);
     std::ranges::sort(nodes);
-    json.object().member("ID", each.id).member("Name", each.name);
-    json.member("Time", base::rfc3339(milliseconds(each.timeMs))).member("Size", each.size);
-    json.member("Diverged", each.isDiverged).members("Nodes", nodes);
-    json.members("Targets", keysOf(each.onTargets)).members("DamagedOn", keysOf(each.damagedOn));
-    json.member("Manual", each.isManual).member("LackedBy", each.lackedBy).endObject();
+    list.snapshots.push_back({.id = each.id,
+                              .name = each.name,
+                              .time = base::rfc3339(milliseconds(each.timeMs)),
+                              .lackedBy = each.lackedBy,
+                              .size = each.size,
+                              .isDiverged = each.isDiverged,
+                              .isManual = each.isManual,
+                              .nodes = nodes,
+                              .targets = keysOf(each.onTargets),
+                              .damagedOn = keysOf(each.damagedOn)});
   }
-  return json.endList().members("Warnings", warnings).endObject().text();
+  return list;
 }
 
 std::vector<std::string> storageWarnings(const Site& site) {

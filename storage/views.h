@@ -5,16 +5,17 @@
 #include <string>
 #include <vector>
 
+#include "clients/api/storage.h"
 #include "storage/model/snapshot.h"
 #include "storage/worker/site.h"
 
 namespace storage {
 
 // Returns JSON, which is also the Status of `docker volume inspect`.
-std::string shownVolume(const Site& site, const Volume& volume);
-std::string shownVolumes(const Site& site, bool areRemoved);
-std::string shownSnapshots(const Site& site, const SnapshotList& snapshots,
-                           const std::vector<std::string>& warnings);
+api::VolumeStatus shownVolume(const Site& site, const Volume& volume);
+std::vector<api::VolumeStatus> shownVolumes(const Site& site, bool areRemoved);
+api::SnapshotList shownSnapshots(const Site& site, const SnapshotList& snapshots,
+                                 const std::vector<std::string>& warnings);
 // For `docker info`.
 std::vector<std::string> storageWarnings(const Site& site);
 // Returns why the node should not be removed without --force, or an empty string.

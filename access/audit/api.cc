@@ -26,16 +26,20 @@ Api::Api(catalog::Context& c, const std::unique_ptr<Journal>& journal, std::stri
     : c_(c), journal_(journal), directory_(std::move(directory)) {
   c.routes.addClusterWide(
       {.method = "GET",
-       .pattern = "/drover/audit",
+       .pattern =
+           "/drover/audit?environment&user&since&until&denied:boolean&limit:integer&before&after",
        .action = "audit.read",
-       .help = "Returns entries of the audit log of all nodes as JSON lines, oldest first. Query: "
-               "`environment`, `user`, `since`, `until`, `denied`, `limit`, and `before` or "
-               "`after` with the cursor from the header `Drover-Before` or `Drover-After`.",
-       .needsCluster = false},
+       .target = catalog::Target::none,
+       .help =
+           "Returns entries of the audit log of all nodes as JSON lines, oldest first. `before` "
+           "and `after` take the cursor from the header `Drover-Before` or `Drover-After`.",
+       .needsCluster = false,
+       .responseMedia = "application/x-ndjson"},
       [this](const catalog::ApiRequest& request) { return query(request); });
   c.routes.addClusterWide({.method = "GET",
                            .pattern = "/drover/audit/verify",
                            .action = "audit.verify",
+                           .target = catalog::Target::none,
                            .help = "Checks the audit log of all nodes for changed and missing "
                                    "entries.",
                            .needsCluster = false},
@@ -50,7 +54,7 @@ Api::Api(catalog::Context& c, const std::unique_ptr<Journal>& journal, std::stri
   }
 }
 
-base::Task<std::string> Api::query(const catalog::ApiRequest& request) {
+base::Task<catalog::Content<api::AuditEntry>> Api::query(const catalog::ApiRequest& request) {
   PageQuery query = PageQuery::parse(request.query, base::unixTime());
   if (!request.principal.isAdmin()) restrict(query.scan, request.principal);
   std::vector<Call> calls;
@@ -74,9 +78,8 @@ base::Task<std::string> Api::query(const catalog::ApiRequest& request) {
   Page page = mergePage(query, parts);
   headers.append("Drover-Before: ").append(page.before.text()).append("\r\n");
   headers.append("Drover-After: ").append(page.after.text()).append("\r\n");
-  request.extras.status = 200;
-  request.extras.contentType = "application/x-ndjson";
-  co_return std::move(page.lines);
+  catalog::Content<api::AuditEntry> lines{std::move(page.lines)};
+  co_return lines;
 }
 
 // Entries name their environment, and an earlier environment can have had the same name.
@@ -95,7 +98,7 @@ void Api::restrict(Scan& scan, const catalog::Principal& principal) const {
   scan.environment = std::move(name);
 }
 
-base::Task<std::string> Api::verify() {
+base::Task<api::AuditVerification> Api::verify() {
   std::vector<Call> chains, comparisons;
   for (const cluster::Node& each : c_.whole.nodes.nodes()) chains.push_back({each, "{}"});
   co_await callAll(chains, chainRoute, &Api::chainPart, verifyTimeout);
@@ -114,26 +117,23 @@ base::Task<std::string> Api::verify() {
     comparisons.push_back({each.node, encode(witnessed[std::string(each.node.id.text())])});
   co_await callAll(comparisons, headsRoute, &Api::headsPart, verifyTimeout);
 
-  base::JsonWriter json;
-  json.object().list("Nodes");
-  std::vector<std::string> unreachable;
+  api::AuditVerification result;
   bool hasProblems = false;
   for (size_t i = 0; i < chains.size(); i++) {
     const auto compared = decodeChainReport(comparisons[i].response.value_or(""));
     const std::string& error = chains[i].error.empty() ? comparisons[i].error : chains[i].error;
     if ((!reports[i] || !compared) && error.empty()) {
-      unreachable.push_back(chains[i].node.name);
+      result.unreachable.push_back(chains[i].node.name);
       continue;
     }
     ChainReport report = std::move(reports[i]).value_or(ChainReport());
     if (compared) std::ranges::copy(compared->problems, std::back_inserter(report.problems));
     if (!error.empty()) report.problems.push_back(error);
     hasProblems = hasProblems || !report.problems.empty();
-    json.object().member("Node", chains[i].node.name).member("Entries", report.entries);
-    json.members("Problems", report.problems).endObject();
+    result.nodes.push_back({chains[i].node.name, report.entries, std::move(report.problems)});
   }
-  json.endList().members("Unreachable", unreachable);
-  co_return json.member("OK", !hasProblems && unreachable.empty()).endObject().text();
+  result.isOk = !hasProblems && result.unreachable.empty();
+  co_return result;
 }
 
 base::Task<> Api::callAll(std::vector<Call>& calls, std::string_view route, Part part,

@@ -11,6 +11,7 @@
 #include "access/audit/journal.h"
 #include "access/audit/scan.h"
 #include "base/semaphore.h"
+#include "clients/api/access.h"
 #include "cluster/catalog/context.h"
 
 namespace audit {
@@ -30,9 +31,9 @@ class Api {
     std::string error = {};  // set if the node responded with an error
   };
 
-  base::Task<std::string> query(const catalog::ApiRequest& request);
+  base::Task<catalog::Content<api::AuditEntry>> query(const catalog::ApiRequest& request);
   void restrict(Scan& scan, const catalog::Principal& principal) const;
-  base::Task<std::string> verify();
+  base::Task<api::AuditVerification> verify();
 
   base::Task<> callAll(std::vector<Call>& calls, std::string_view route, Part part,
                        base::milliseconds timeout);

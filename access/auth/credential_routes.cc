@@ -4,7 +4,6 @@
 #include <cctype>
 
 #include "access/auth/model/grants.h"
-#include "access/auth/request_body.h"
 #include "access/auth/routes.h"
 #include "base/digest.h"
 #include "base/duration.h"
@@ -27,21 +26,15 @@ bool mayManage(const Site& site, const catalog::Principal& caller,
   return caller.role >= Role::owner || (holder && holder->id == caller.user);
 }
 
-void writeCredential(base::JsonWriter& json, const Directory& directory,
-                     const IssuedCredential& credential) {
+api::Credential shownCredential(const Directory& directory, const IssuedCredential& credential) {
   const User* holder = directory.user(credential.user);
-  json.member("Kind", credential.tokenHash.empty() ? "certificate" : "token");
-  json.member("User", holder ? directory.displayName(*holder) : credential.user);
-  json.member("CreatedBy", credential.createdBy)
-      .member("CreatedAt", base::timeText(credential.created));
-}
-
-// The members that Site::writeCertificate() writes for a new certificate.
-void writeTerms(base::JsonWriter& json, const Directory& directory,
-                const IssuedCredential& credential) {
-  json.member("ID", credential.id)
-      .member("Environment", environmentName(directory, credential.environment));
-  json.member("Expires", base::timeText(credential.expires));
+  return {.id = credential.id,
+          .environment = environmentName(directory, credential.environment),
+          .expires = base::timeText(credential.expires),
+          .kind = credential.tokenHash.empty() ? "certificate" : "token",
+          .user = holder ? directory.displayName(*holder) : credential.user,
+          .createdBy = credential.createdBy,
+          .createdAt = base::timeText(credential.created)};
 }
 
 std::vector<const IssuedCredential*> visibleCredentials(const Site& site,
@@ -56,19 +49,11 @@ std::vector<const IssuedCredential*> visibleCredentials(const Site& site,
   return found;
 }
 
-void writeListed(base::JsonWriter& json, const Directory& directory,
-                 const IssuedCredential& credential) {
-  writeTerms(json.object(), directory, credential);
-  writeCredential(json, directory, credential);
-  json.endObject();
-}
-
-std::string listCredentials(const Site& site, const catalog::ApiRequest& request) {
-  base::JsonWriter json;
-  json.list();
+std::vector<api::Credential> listCredentials(const Site& site, const catalog::ApiRequest& request) {
+  std::vector<api::Credential> all;
   for (const IssuedCredential* each : visibleCredentials(site, request))
-    writeListed(json, site.directory(), *each);
-  return json.endList().text() + "\n";
+    all.push_back(shownCredential(site.directory(), *each));
+  return all;
 }
 
 std::string inCase(std::string text, int (*convert)(int)) {
@@ -94,15 +79,13 @@ const IssuedCredential* storedCredential(const Site& site, const catalog::ApiReq
                                 "the audit log for a sign-in");
 }
 
-std::string inspectCredential(const Site& site, const catalog::ApiRequest& request) {
+api::Credential inspectCredential(const Site& site, const catalog::ApiRequest& request) {
   const IssuedCredential* credential = storedCredential(site, request);
   if (!credential) throwNoCredential(request);
-  base::JsonWriter json;
-  writeListed(json, site.directory(), *credential);
-  return json.text() + "\n";
+  return shownCredential(site.directory(), *credential);
 }
 
-base::Task<std::string> revokeCredential(Site& site, const catalog::ApiRequest& request) {
+base::Task<api::Revocation> revokeCredential(Site& site, const catalog::ApiRequest& request) {
   if (const IssuedCredential* stored = storedCredential(site, request)) {
     request.extras.audited["TargetID"] = stored->id;
     request.extras.audited["Environment"] = environmentName(site.directory(), stored->environment);
@@ -120,8 +103,9 @@ base::Task<std::string> revokeCredential(Site& site, const catalog::ApiRequest& 
   return revokeFor(site, request, id, base::unixTime() + longestCertificate);
 }
 
-const User& holderFor(const Site& site, const catalog::Principal& caller, const RequestBody& body) {
-  const std::string user = body.text("User"), account = body.text("Account");
+const User& holderFor(const Site& site, const catalog::Principal& caller,
+                      const api::NewCredential& body) {
+  const std::string user = body.user, account = body.account;
   if (!user.empty() && !account.empty())
     throw base::ApiError(400, "name either a user or a service account");
   if (user.empty() && account.empty() && caller.user.empty())
@@ -155,9 +139,9 @@ bool restsOnUncheckedGroups(const Directory& directory, const User& holder,
   return withoutGroups < directory.roleOf(holder, environment);
 }
 
-int64_t requestedExpiry(const catalog::ApiRequest& request, const RequestBody& body,
+int64_t requestedExpiry(const catalog::ApiRequest& request, const api::NewCredential& body,
                         const User& holder, bool restsOnGroups) {
-  const std::string given = body.text("ValidFor");
+  const std::string& given = body.validFor;
   const std::optional<base::milliseconds> life =
       base::parseLongDuration(given.empty() ? "90d" : given);
   if (!life || *life < std::chrono::seconds(1) || *life > longestCredential)
@@ -180,18 +164,16 @@ base::Task<> storeCredential(Site& site, const IssuedCredential& credential) {
                              credential.id);
 }
 
-base::Task<std::string> createCredential(Site& site, const catalog::ApiRequest& request) {
-  const RequestBody body(request.body,
-                         {"User", "Account", "Environment", "ValidFor", "CSR", "Token"});
+base::Task<api::IssuedCredential> createCredential(Site& site, const catalog::ApiRequest& request,
+                                                   const api::NewCredential& body) {
   const Directory& directory = site.directory();
   const User holder = holderFor(site, request.principal, body);
-  const std::string asked = body.text("Environment");
+  const std::string& asked = body.environment;
   const Environment environment =
       site.managedEnvironment(request, asked.empty() ? holder.accountOf : asked);
-  const bool isToken = body.flag("Token").value_or(false);
-  if (isToken == !body.text("CSR").empty())
+  if (body.isToken == !body.csr.empty())
     throw base::ApiError(400, "the body must have either CSR or Token");
-  if (isToken && !holder.isServiceAccount())
+  if (body.isToken && !holder.isServiceAccount())
     throw base::ApiError(
         400,
         "tokens are only for service accounts; create one with \"docker drover account create\"");
@@ -211,45 +193,47 @@ base::Task<std::string> createCredential(Site& site, const catalog::ApiRequest& 
       requestedExpiry(request, body, holder,
                       restsOnUncheckedGroups(directory, holder, environment.id)),
       sponsorsOf(directory, request.principal.name, environment.id)};
-  base::JsonWriter json;
-  json.object();
-  if (isToken) {
-    const std::string token = "drv_" + randomHex(32);
-    credential.tokenHash = base::sha256(token);
-    writeTerms(json.member("Token", token), directory, credential);
+  api::IssuedCredential issued;
+  if (body.isToken) {
+    issued.token = "drv_" + randomHex(32);
+    credential.tokenHash = base::sha256(*issued.token);
   } else {
-    credential.id =
-        site.writeCertificate(json, holder, environment, body.text("CSR"), credential.expires);
+    api::ClientCertificate made =
+        site.signCertificate(holder, environment, body.csr, credential.expires);
+    credential.id = std::move(made.id);
+    issued.certificate = std::move(made.certificate);
+    issued.ca = std::move(made.ca);
+    issued.host = std::move(made.host);
   }
-  writeCredential(json, directory, credential);
+  static_cast<api::Credential&>(issued) = shownCredential(directory, credential);
   request.extras.audited["Subject"] = "user:" + directory.displayName(holder);
   request.extras.audited["TargetID"] = credential.id;
   request.extras.audited["Environment"] = environment.name;
   std::string action = "create a credential for " + holder.name;
   std::function<base::Task<>()> work = [&] { return storeCredential(site, credential); };
   co_await site.addRights(std::move(action), std::move(work));
-  co_return json.endObject().text() + "\n";
+  co_return issued;
 }
 
 }  // namespace
 
 void addCredentialRoutes(Site& site) {
   catalog::ApiRoutes& routes = site.context.routes;
-  routes.addClusterWide({"GET", "/drover/access/credentials", "credential.read",
-                         "Lists the stored certificates and tokens that the caller can revoke. "
-                         "Query: `environment`."},
-                        [&site](const auto& request) { return listCredentials(site, request); });
-  routes.addClusterWide({"GET", "/drover/access/credentials/{id}", "credential.read",
-                         "Shows a stored credential, without its secret."},
-                        [&site](const auto& request) { return inspectCredential(site, request); });
-  routes.addClusterWide({"POST", "/drover/access/credentials", "credential.create",
-                         "Issues a certificate or a token, and returns it once. Body: `User` or "
-                         "`Account`, `Environment`, "
-                         "`ValidFor` (default `90d`), and `CSR` or `Token`.",
-                         maxRequestBody, 201},
-                        [&site](const auto& request) { return createCredential(site, request); });
   routes.addClusterWide(
-      {"DELETE", "/drover/access/credentials/{id}", "credential.revoke",
+      {"GET", "/drover/access/credentials?environment", "credential.read", catalog::Target::none,
+       "Lists the stored certificates and tokens that the caller can revoke."},
+      [&site](const auto& request) { return listCredentials(site, request); });
+  routes.addClusterWide({"GET", "/drover/access/credentials/{id}", "credential.read",
+                         catalog::Target::none, "Shows a stored credential, without its secret."},
+                        [&site](const auto& request) { return inspectCredential(site, request); });
+  routes.addClusterWide<api::NewCredential>(
+      {"POST", "/drover/access/credentials", "credential.create", catalog::Target::none,
+       "Issues a certificate or a token, and returns it once.", 0, 201},
+      [&site](const auto& request, const auto& body) {
+        return createCredential(site, request, body);
+      });
+  routes.addClusterWide(
+      {"DELETE", "/drover/access/credentials/{id}", "credential.revoke", catalog::Target::none,
        "Revokes a credential by its ID, or an admin certificate by its SHA-256 fingerprint."},
       [&site](const auto& request) { return revokeCredential(site, request); });
 }

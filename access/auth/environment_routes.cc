@@ -4,10 +4,10 @@
 
 #include "access/allowlist/exceptions.h"
 #include "access/auth/model/garbage.h"
-#include "access/auth/request_body.h"
 #include "access/auth/routes.h"
 #include "base/rfc3339.h"
 #include "base/wall_clock.h"
+#include "labels/text.h"
 
 namespace auth {
 namespace {
@@ -19,50 +19,39 @@ constexpr std::pair<std::string_view, std::string_view> ownedKinds[] = {
     {"stack/", "stacks"},   {"service/", "services"}, {"secret/", "secrets"},
     {"config/", "configs"}, {"pool/", "pools"},       {"zone/", "zones"}};
 
-void applyLimits(const rapidjson::Value& given, catalog::Limits& limits) {
-  if (given.IsNull()) return;
-  if (!given.IsObject()) throw base::ApiError(400, "Limits must be an object");
-  for (const auto& each : given.GetObject()) {
-    const std::string_view name = base::asText(each.name);
-    const auto* known =
-        std::ranges::find_if(limitNames, [name](const auto& limit) { return name == limit.first; });
-    if (known == std::end(limitNames))
-      throw base::ApiError(400, "unknown limit " + auth::quoted(name) +
-                                    "; use containers, networks, services, objects or data");
-    if (!each.value.IsUint64())
-      throw base::ApiError(400, "the limit " + auth::quoted(name) + " must be a whole number");
-    limits.*known->second = each.value.GetUint64();
-  }
-}
-
-void applyChanges(const RequestBody& body, Environment& environment) {
+void applyRules(const api::EnvironmentRules& rules, Environment& environment) {
   std::vector<std::string>& exceptions = environment.exceptions;
-  for (const std::string& each : body.texts("Disallow")) {
-    if (std::erase(exceptions, each) == 0)
-      throw base::ApiError(400, "the environment does not have the exception " +
-                                    auth::quoted(each) + "; see \"docker drover env inspect\"");
-  }
-  for (std::string& each : body.texts("Allow")) {
+  for (const std::string& each : rules.allow) {
     if (std::string why = allowlist::whyNoException(each); !why.empty())
       throw base::ApiError(400, why);
-    if (std::ranges::count(exceptions, each) == 0) exceptions.push_back(std::move(each));
+    if (std::ranges::count(exceptions, each) == 0) exceptions.push_back(each);
   }
   if (exceptions.size() > maxExceptions)
     throw base::ApiError(
         400, "an environment can have " + std::to_string(maxExceptions) + " exceptions at most");
-  applyLimits(body.value("Limits"), environment.limits);
-  environment.requiresMajority =
-      body.flag("RequireMajority").value_or(environment.requiresMajority);
-  if (body.flag("ForgetMembers").value_or(false)) environment.hadMembers = false;
+  for (const auto& given : rules.limits) {
+    const auto* known = std::ranges::find_if(
+        limitNames, [&given](const auto& limit) { return given.first == limit.first; });
+    if (known == std::end(limitNames))
+      throw base::ApiError(400, "unknown limit " + labels::shown(given.first) +
+                                    "; use containers, networks, services, objects or data");
+    environment.limits.*known->second = given.second;
+  }
+  environment.requiresMajority = rules.requiresMajority.value_or(environment.requiresMajority);
 }
 
-void auditChanges(const RequestBody& body, const catalog::ApiRequest& request) {
-  for (const char* member : {"Allow", "Disallow"}) {
-    for (const std::string& each : body.texts(member)) {
-      std::string& text = request.extras.audited[member];
-      text.append(text.empty() ? "" : " ").append(each);
-    }
+void applyUpdate(const api::EnvironmentUpdate& update, Environment& environment) {
+  for (const std::string& each : update.disallow) {
+    if (std::erase(environment.exceptions, each) == 0)
+      throw base::ApiError(400, "the environment does not have the exception " +
+                                    labels::shown(each) + "; see \"docker drover env inspect\"");
   }
+  applyRules(update, environment);
+  if (update.forgetsMembers) environment.hadMembers = false;
+}
+
+void auditExceptions(const catalog::ApiRequest& request, const char* key, const api::Texts& all) {
+  if (!all.empty()) request.extras.audited[key] = base::joined(all, " ");
 }
 
 std::vector<std::string> nodeNames(const Site& site, const Environment& environment) {
@@ -73,23 +62,19 @@ std::vector<std::string> nodeNames(const Site& site, const Environment& environm
   return names;
 }
 
-void writeEnvironment(base::JsonWriter& json, const Site& site, const Environment& environment) {
-  json.object().member("ID", environment.id).member("Name", environment.name);
-  json.member("Version", versionOf(site, environmentKind.key(environment.id)));
-  json.members("Allow", environment.exceptions).object("Limits");
-  for (const auto& [name, member] : limitNames) json.member(name, environment.limits.*member);
-  json.endObject().member("RequireMajority", environment.requiresMajority);
-  json.member("HadMembers", environment.hadMembers);
-  json.members("Nodes", nodeNames(site, environment));
-  json.member("CreatedAt", environment.created > 0 ? base::timeText(environment.created)
-                                                   : site.context.agent.config().createdAt);
-  json.endObject();
-}
-
-std::string environmentJson(const Site& site, const Environment& environment) {
-  base::JsonWriter json;
-  writeEnvironment(json, site, environment);
-  return json.text() + "\n";
+api::Environment shownEnvironment(const Site& site, const Environment& environment) {
+  api::Environment shown;
+  shown.id = environment.id;
+  shown.name = environment.name;
+  shown.version = versionOf(site, environmentKind.key(environment.id));
+  shown.allow = environment.exceptions;
+  for (const auto& [name, member] : limitNames) shown.limits[name] = environment.limits.*member;
+  shown.requiresMajority = environment.requiresMajority;
+  shown.hadMembers = environment.hadMembers;
+  shown.nodes = nodeNames(site, environment);
+  shown.createdAt = environment.created > 0 ? base::timeText(environment.created)
+                                            : site.context.agent.config().createdAt;
+  return shown;
 }
 
 bool isShownTo(const Site& site, const catalog::Principal& caller, const std::string& environment) {
@@ -98,14 +83,13 @@ bool isShownTo(const Site& site, const catalog::Principal& caller, const std::st
   return user && site.directory().roleOf(*user, environment) != Role::none;
 }
 
-std::string listEnvironments(const Site& site, const catalog::Principal& caller) {
-  base::JsonWriter json;
-  json.list();
+std::vector<api::Environment> listEnvironments(const Site& site, const catalog::Principal& caller) {
+  std::vector<api::Environment> all;
   for (const auto& [id, environment] : site.directory().environments()) {
     if (!site.directory().isRevoked(id) && isShownTo(site, caller, id))
-      writeEnvironment(json, site, environment);
+      all.push_back(shownEnvironment(site, environment));
   }
-  return json.endList().text() + "\n";
+  return all;
 }
 
 const Environment& environmentOf(const Site& site, const catalog::ApiRequest& request) {
@@ -128,25 +112,24 @@ base::Task<> storeEnvironment(Site& site, const Environment& environment) {
                              environment.name);
 }
 
-base::Task<std::string> createEnvironment(Site& site, const catalog::ApiRequest& request) {
-  const RequestBody body(request.body, {"Name", "Allow", "Limits", "RequireMajority"});
-  Environment environment{catalog::randomId(), body.requiredText("Name")};
+base::Task<api::Environment> createEnvironment(Site& site, const catalog::ApiRequest& request,
+                                               const api::NewEnvironment& body) {
+  Environment environment{catalog::randomId(), body.name};
   if (!isName(environment.name)) throw base::ApiError(400, std::string(nameRule));
   environment.created = base::unixTime();
-  applyChanges(body, environment);
+  applyRules(body, environment);
   request.extras.audited["Name"] = environment.name;
-  auditChanges(body, request);
+  auditExceptions(request, "Allow", body.allow);
   std::string action = "create environment " + environment.name;
   std::function<base::Task<>()> work = [&] { return storeEnvironment(site, environment); };
   co_await site.addRights(std::move(action), std::move(work));
-  co_return environmentJson(site, environment);
+  co_return shownEnvironment(site, environment);
 }
 
-base::Task<std::string> updateEnvironment(Site& site, const catalog::ApiRequest& request) {
-  const RequestBody body(request.body,
-                         {"Allow", "Disallow", "Limits", "RequireMajority", "ForgetMembers"});
+base::Task<api::Environment> updateEnvironment(Site& site, const catalog::ApiRequest& request,
+                                               const api::EnvironmentUpdate& body) {
   const Environment current = environmentOf(site, request);
-  if (body.flag("ForgetMembers").value_or(false)) {
+  if (body.forgetsMembers) {
     if (hasMemberBinding(site.directory(), current.id))
       throw base::ApiError(
           409,
@@ -155,13 +138,14 @@ base::Task<std::string> updateEnvironment(Site& site, const catalog::ApiRequest&
     request.extras.audited["ForgetMembers"] = "true";
   }
   request.extras.audited["Environment"] = current.name;
-  auditChanges(body, request);
+  auditExceptions(request, "Allow", body.allow);
+  auditExceptions(request, "Disallow", body.disallow);
   auto change = [&](std::optional<Environment>& stored) {
     checkVersion(site, request, environmentKind.key(current.id));
     if (!stored && current.id != cluster::defaultEnvironment)
       throw base::ApiError(404, "No such environment: " + current.name);
     if (!stored) stored = current;
-    applyChanges(body, *stored);
+    applyUpdate(body, *stored);
     return true;
   };
   std::string action = "update environment " + current.name;
@@ -170,7 +154,7 @@ base::Task<std::string> updateEnvironment(Site& site, const catalog::ApiRequest&
                              current.name);
   };
   co_await site.addRights(std::move(action), std::move(work));
-  co_return environmentJson(site, environmentOf(site, request));
+  co_return shownEnvironment(site, environmentOf(site, request));
 }
 
 void refuseUnlessEmpty(const Site& site, const Environment& environment) {
@@ -197,18 +181,19 @@ void refuseUnlessEmpty(const Site& site, const Environment& environment) {
 
 // The revocation ends its role bindings and credentials, and has the collector erase its objects.
 base::Task<> eraseEnvironment(Site& site, const catalog::ApiRequest& request,
-                              const Environment& environment, std::string& response) {
+                              const Environment& environment, api::Revocation& response) {
   refuseUnlessEmpty(site, environment);
   response = co_await revokeFor(site, request, environment.id, 0);
   co_await site.store.erase(environmentKind, environment.id, catalog::Wait::allNodes,
                             environment.name);
 }
 
-base::Task<std::string> removeEnvironment(Site& site, const catalog::ApiRequest& request) {
+base::Task<api::Revocation> removeEnvironment(Site& site, const catalog::ApiRequest& request) {
   const Environment environment = environmentOf(site, request);
   if (environment.id == cluster::defaultEnvironment)
     throw base::ApiError(400, "the environment default cannot be removed");
-  std::string response, action = "remove environment " + environment.name;
+  api::Revocation response;
+  std::string action = "remove environment " + environment.name;
   std::function<base::Task<>()> work = [&] {
     return eraseEnvironment(site, request, environment, response);
   };
@@ -221,24 +206,28 @@ base::Task<std::string> removeEnvironment(Site& site, const catalog::ApiRequest&
 void addEnvironmentRoutes(Site& site) {
   catalog::ApiRoutes& routes = site.context.routes;
   routes.addClusterWide(
-      {"GET", "/drover/access/environments", "environment.read",
+      {"GET", "/drover/access/environments", "environment.read", catalog::Target::none,
        "Lists the environments in which the caller has a role."},
       [&site](const auto& request) { return listEnvironments(site, request.principal); });
+  routes.addClusterWide({"GET", "/drover/access/environments/{id}", "environment.read",
+                         catalog::Target::none, "Shows an environment."},
+                        [&site](const auto& request) {
+                          return shownEnvironment(site, environmentOf(site, request));
+                        });
+  routes.addClusterWide<api::NewEnvironment>(
+      {"POST", "/drover/access/environments", "environment.create", catalog::Target::none,
+       "Creates an environment.", 0, 201},
+      [&site](const auto& request, const auto& body) {
+        return createEnvironment(site, request, body);
+      });
+  routes.addClusterWide<api::EnvironmentUpdate>(
+      {"POST", "/drover/access/environments/{id}/update?version:integer", "environment.update",
+       catalog::Target::none, "Changes an environment."},
+      [&site](const auto& request, const auto& body) {
+        return updateEnvironment(site, request, body);
+      });
   routes.addClusterWide(
-      {"GET", "/drover/access/environments/{id}", "environment.read", "Shows an environment."},
-      [&site](const auto& request) { return environmentJson(site, environmentOf(site, request)); });
-  routes.addClusterWide(
-      {"POST", "/drover/access/environments", "environment.create",
-       "Creates an environment. Body: `Name`, `Allow`, `Limits`, `RequireMajority`.",
-       maxRequestBody, 201},
-      [&site](const auto& request) { return createEnvironment(site, request); });
-  routes.addClusterWide({"POST", "/drover/access/environments/{id}/update", "environment.update",
-                         "Changes an environment. Query: `version`. Body: `Allow`, `Disallow`, "
-                         "`Limits`, `RequireMajority`, `ForgetMembers`.",
-                         maxRequestBody},
-                        [&site](const auto& request) { return updateEnvironment(site, request); });
-  routes.addClusterWide(
-      {"DELETE", "/drover/access/environments/{id}", "environment.remove",
+      {"DELETE", "/drover/access/environments/{id}", "environment.remove", catalog::Target::none,
        "Removes an empty environment, with its role bindings and service accounts."},
       [&site](const auto& request) { return removeEnvironment(site, request); });
 }

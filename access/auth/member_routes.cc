@@ -3,7 +3,6 @@
 #include <algorithm>
 
 #include "access/auth/model/subject.h"
-#include "access/auth/request_body.h"
 #include "access/auth/routes.h"
 #include "base/http.h"
 #include "base/rfc3339.h"
@@ -13,13 +12,15 @@ namespace {
 
 constexpr std::ptrdiff_t maxAccountsOfEnvironment = 1'000;
 
-void writeBinding(base::JsonWriter& json, const Directory& directory, const Binding& binding) {
+api::Member shownBinding(const Directory& directory, const Binding& binding) {
   const Subject& subject = binding.subject;
-  json.member("ID", binding.id).member("Subject", directory.displayName(subject));
-  json.member("Environment", environmentName(directory, binding.environment))
-      .member("Role", nameOf(binding.role));
-  json.member("Pending", !subject.provider.empty() && subject.pinned.empty());
-  json.member("CreatedBy", binding.createdBy).member("CreatedAt", base::timeText(binding.created));
+  return {.id = binding.id,
+          .subject = directory.displayName(subject),
+          .environment = environmentName(directory, binding.environment),
+          .role = std::string(nameOf(binding.role)),
+          .createdBy = binding.createdBy,
+          .createdAt = base::timeText(binding.created),
+          .isPending = !subject.provider.empty() && subject.pinned.empty()};
 }
 
 void auditBinding(const Directory& directory, const catalog::ApiRequest& request,
@@ -29,17 +30,14 @@ void auditBinding(const Directory& directory, const catalog::ApiRequest& request
   request.extras.audited["Environment"] = environmentName(directory, binding.environment);
 }
 
-std::string listMembers(const Site& site, const catalog::ApiRequest& request) {
+std::vector<api::Member> listMembers(const Site& site, const catalog::ApiRequest& request) {
   const auto isListed = listedEnvironments(site, request);
-  base::JsonWriter json;
-  json.list();
+  std::vector<api::Member> all;
   for (const auto& [id, binding] : site.directory().bindings()) {
-    if (isListed(binding.environment) && !site.directory().isRemoved(binding)) {
-      writeBinding(json.object(), site.directory(), binding);
-      json.endObject();
-    }
+    if (isListed(binding.environment) && !site.directory().isRemoved(binding))
+      all.push_back(shownBinding(site.directory(), binding));
   }
-  return json.endList().text() + "\n";
+  return all;
 }
 
 const Binding& bindingOf(const Site& site, const catalog::ApiRequest& request) {
@@ -51,29 +49,23 @@ const Binding& bindingOf(const Site& site, const catalog::ApiRequest& request) {
   return found->second;
 }
 
-std::string bindingJson(const Site& site, const Binding& binding) {
-  base::JsonWriter json;
-  writeBinding(json.object(), site.directory(), binding);
-  return json.endObject().text() + "\n";
-}
-
 void checkAccountRole(Role role) {
   if (role > Role::member)
     throw base::ApiError(400, "a service account can have the role viewer, operator or member");
 }
 
-Binding requestedBinding(const Site& site, const catalog::ApiRequest& request) {
-  const RequestBody body(request.body, {"Subject", "Environment", "Role"});
-  Binding binding{"", {}, "", body.role(), request.principal.name};
+Binding requestedBinding(const Site& site, const catalog::ApiRequest& request,
+                         const api::NewMember& body) {
+  Binding binding{"", {}, "", requestedRole(body.role), request.principal.name};
   if (binding.role != Role::admin) {
-    binding.environment = site.managedEnvironment(request, body.text("Environment")).id;
+    binding.environment = site.managedEnvironment(request, body.environment).id;
   } else if (!request.principal.isAdmin()) {
     throw base::ApiError(403, "permission denied: only an admin can give the role admin");
-  } else if (!body.text("Environment").empty()) {
+  } else if (!body.environment.empty()) {
     throw base::ApiError(400,
                          "the role admin applies to the whole cluster; leave out the environment");
   }
-  base::Result<Subject> subject = parseSubject(site.directory(), body.requiredText("Subject"));
+  base::Result<Subject> subject = parseSubject(site.directory(), body.subject);
   subject.status().throwIfFailed();
   binding.subject = std::move(subject.value());
   const User* user =
@@ -122,48 +114,42 @@ base::Task<> replaceBinding(Site& site, const catalog::ApiRequest& request, Bind
     unreachable = co_await site.revoke(id, request.principal, 0);
 }
 
-base::Task<std::string> addMember(Site& site, const catalog::ApiRequest& request) {
-  Binding binding = requestedBinding(site, request);
+base::Task<api::AddedMember> addMember(Site& site, const catalog::ApiRequest& request,
+                                       const api::NewMember& body) {
+  Binding binding = requestedBinding(site, request, body);
   auditBinding(site.directory(), request, binding);
   std::string action = "give a role to " + site.directory().displayName(binding.subject);
-  std::vector<std::string> unreachable;
+  api::AddedMember added;
   std::function<base::Task<>()> work = [&] {
-    return replaceBinding(site, request, binding, unreachable);
+    return replaceBinding(site, request, binding, added.unreachable);
   };
   co_await site.addRights(std::move(action), std::move(work));
-  base::JsonWriter json;
-  writeBinding(json.object(), site.directory(), binding);
+  static_cast<api::Member&>(added) = shownBinding(site.directory(), binding);
   const Subject& subject = binding.subject;
   const User* user = subject.provider.empty()
                          ? site.directory().user(subject.pinned)
                          : site.directory().externalUser(subject.provider, subject.pinned);
   if (user && subject.kind == Subject::Kind::user && !binding.environment.empty())
-    json.member("EffectiveRole", nameOf(site.directory().roleOf(*user, binding.environment)));
-  co_return json.members("Unreachable", unreachable).endObject().text() + "\n";
+    added.effectiveRole = nameOf(site.directory().roleOf(*user, binding.environment));
+  co_return added;
 }
 
-void writeAccount(base::JsonWriter& json, const Directory& directory, const User& account) {
-  json.object().member("ID", account.id).member("Name", account.name);
-  json.member("Environment", environmentName(directory, account.accountOf));
-  json.member("Role", nameOf(directory.roleOf(account, account.accountOf)));
-  json.member("CreatedAt", base::timeText(account.created)).endObject();
+api::Account shownAccount(const Directory& directory, const User& account) {
+  return {.id = account.id,
+          .name = account.name,
+          .environment = environmentName(directory, account.accountOf),
+          .role = std::string(nameOf(directory.roleOf(account, account.accountOf))),
+          .createdAt = base::timeText(account.created)};
 }
 
-std::string accountJson(const Site& site, const User& account) {
-  base::JsonWriter json;
-  writeAccount(json, site.directory(), account);
-  return json.text() + "\n";
-}
-
-std::string listAccounts(const Site& site, const catalog::ApiRequest& request) {
+std::vector<api::Account> listAccounts(const Site& site, const catalog::ApiRequest& request) {
   const auto isListed = listedEnvironments(site, request);
-  base::JsonWriter json;
-  json.list();
+  std::vector<api::Account> all;
   for (const auto& [id, user] : site.directory().users()) {
     if (user.isServiceAccount() && isListed(user.accountOf) && !site.directory().isRemoved(user))
-      writeAccount(json, site.directory(), user);
+      all.push_back(shownAccount(site.directory(), user));
   }
-  return json.endList().text() + "\n";
+  return all;
 }
 
 const User& accountOf(const Site& site, const catalog::ApiRequest& request) {
@@ -189,59 +175,65 @@ base::Task<> storeAccount(Site& site, User& account, Binding& binding) {
   co_await site.createBinding(binding);
 }
 
-base::Task<std::string> createAccount(Site& site, const catalog::ApiRequest& request) {
-  const RequestBody body(request.body, {"Name", "Environment", "Role"});
-  User account{"", body.requiredText("Name")};
+base::Task<api::Account> createAccount(Site& site, const catalog::ApiRequest& request,
+                                       const api::NewAccount& body) {
+  User account{"", body.name};
   if (!isName(account.name)) throw base::ApiError(400, std::string(nameRule));
-  account.accountOf = site.managedEnvironment(request, body.text("Environment")).id;
+  account.accountOf = site.managedEnvironment(request, body.environment).id;
   Binding binding{"",
                   {Subject::Kind::user, "", account.name},
                   account.accountOf,
-                  body.role(),
+                  requestedRole(body.role),
                   request.principal.name};
   checkAccountRole(binding.role);
   auditBinding(site.directory(), request, binding);
   std::string action = "create service account " + account.name;
   std::function<base::Task<>()> work = [&] { return storeAccount(site, account, binding); };
   co_await site.addRights(std::move(action), std::move(work));
-  co_return accountJson(site, account);
+  co_return shownAccount(site.directory(), account);
 }
 
 }  // namespace
 
 void addMemberRoutes(Site& site) {
   catalog::ApiRoutes& routes = site.context.routes;
-  routes.addClusterWide({"GET", "/drover/access/members", "member.read",
-                         "Lists role bindings. Query: `environment`."},
+  routes.addClusterWide({"GET", "/drover/access/members?environment", "member.read",
+                         catalog::Target::none, "Lists role bindings."},
                         [&site](const auto& request) { return listMembers(site, request); });
-  routes.addClusterWide(
-      {"GET", "/drover/access/members/{id}", "member.read", "Shows a role binding."},
-      [&site](const auto& request) { return bindingJson(site, bindingOf(site, request)); });
-  routes.addClusterWide({"POST", "/drover/access/members", "member.create",
-                         "Gives a subject a role in place of the one that it has. Body: `Subject`, "
-                         "`Environment`, `Role`.",
-                         maxRequestBody, 201},
-                        [&site](const auto& request) { return addMember(site, request); });
-  routes.addClusterWide(
-      {"DELETE", "/drover/access/members/{id}", "member.remove", "Revokes a role binding."},
-      [&site](const auto& request) {
-        return revokeFor(site, request, bindingOf(site, request).id, 0);
-      });
-  routes.addClusterWide({"GET", "/drover/access/accounts", "account.read",
-                         "Lists service accounts. Query: `environment`."},
-                        [&site](const auto& request) { return listAccounts(site, request); });
-  routes.addClusterWide(
-      {"GET", "/drover/access/accounts/{id}", "account.read", "Shows a service account."},
-      [&site](const auto& request) { return accountJson(site, accountOf(site, request)); });
-  routes.addClusterWide(
-      {"POST", "/drover/access/accounts", "account.create",
-       "Creates a service account. Body: `Name`, `Environment`, `Role`.", maxRequestBody, 201},
-      [&site](const auto& request) { return createAccount(site, request); });
-  routes.addClusterWide({"DELETE", "/drover/access/accounts/{id}", "account.remove",
-                         "Removes a service account, and revokes its credentials."},
+  routes.addClusterWide({"GET", "/drover/access/members/{id}", "member.read", catalog::Target::none,
+                         "Shows a role binding."},
                         [&site](const auto& request) {
-                          return revokeFor(site, request, accountOf(site, request).id, 0);
+                          return shownBinding(site.directory(), bindingOf(site, request));
                         });
+  routes.addClusterWide<api::NewMember>(
+      {"POST", "/drover/access/members", "member.create", catalog::Target::none,
+       "Gives a subject a role in place of the one that it has.", 0, 201},
+      [&site](const auto& request, const auto& body) { return addMember(site, request, body); });
+  routes.addClusterWide({"DELETE", "/drover/access/members/{id}", "member.remove",
+                         catalog::Target::none, "Revokes a role binding."},
+                        [&site](const auto& request) {
+                          return revokeFor(site, request, bindingOf(site, request).id, 0);
+                        });
+  routes.addClusterWide({"GET", "/drover/access/accounts?environment", "account.read",
+                         catalog::Target::none, "Lists service accounts."},
+                        [&site](const auto& request) { return listAccounts(site, request); });
+  routes.addClusterWide({"GET", "/drover/access/accounts/{id}", "account.read",
+                         catalog::Target::none, "Shows a service account."},
+                        [&site](const auto& request) {
+                          return shownAccount(site.directory(), accountOf(site, request));
+                        });
+  routes.addClusterWide<api::NewAccount>(
+      {"POST", "/drover/access/accounts", "account.create", catalog::Target::none,
+       "Creates a service account.", 0, 201},
+      [&site](const auto& request, const auto& body) {
+        return createAccount(site, request, body);
+      });
+  routes.addClusterWide(
+      {"DELETE", "/drover/access/accounts/{id}", "account.remove", catalog::Target::none,
+       "Removes a service account, and revokes its credentials."},
+      [&site](const auto& request) {
+        return revokeFor(site, request, accountOf(site, request).id, 0);
+      });
 }
 
 }  // namespace auth

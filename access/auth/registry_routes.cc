@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <cctype>
 
-#include "access/auth/request_body.h"
 #include "access/auth/routes.h"
 #include "base/rfc3339.h"
 #include "base/wall_clock.h"
@@ -33,33 +32,26 @@ std::string registryHost(std::string host) {
   return host;
 }
 
-void writeRegistry(base::JsonWriter& json, const Directory& directory, const Registry& registry) {
-  json.object()
-      .member("ID", registry.id)
-      .member("Environment", environmentName(directory, registry.environment));
-  json.member("Host", registry.host).member("Username", registry.username);
-  json.member("CreatedAt", base::timeText(registry.created)).endObject();
-}
-
-std::string registryJson(const Site& site, const Registry& registry) {
-  base::JsonWriter json;
-  writeRegistry(json, site.directory(), registry);
-  return json.text() + "\n";
+api::Registry shownRegistry(const Site& site, const Registry& registry) {
+  return {.id = registry.id,
+          .environment = environmentName(site.directory(), registry.environment),
+          .host = registry.host,
+          .username = registry.username,
+          .createdAt = base::timeText(registry.created)};
 }
 
 bool isLiveRegistry(const Directory& directory, const Registry& registry) {
   return !directory.isRevoked(registry.id) && directory.environment(registry.environment);
 }
 
-std::string listRegistries(const Site& site, const catalog::ApiRequest& request) {
+std::vector<api::Registry> listRegistries(const Site& site, const catalog::ApiRequest& request) {
   const auto isListed = listedEnvironments(site, request);
-  base::JsonWriter json;
-  json.list();
+  std::vector<api::Registry> all;
   for (const auto& [id, registry] : site.directory().registries()) {
     if (isListed(registry.environment) && isLiveRegistry(site.directory(), registry))
-      writeRegistry(json, site.directory(), registry);
+      all.push_back(shownRegistry(site, registry));
   }
-  return json.endList().text() + "\n";
+  return all;
 }
 
 // By ID, or by host in the request's environment.
@@ -95,14 +87,12 @@ base::Task<> replaceRegistry(Site& site, const catalog::ApiRequest& request,
   for (const std::string& id : replaced) co_await site.revoke(id, request.principal, 0);
 }
 
-base::Task<std::string> addRegistry(Site& site, const catalog::ApiRequest& request) {
-  const RequestBody body(request.body, {"Environment", "Host", "Username", "Password"});
-  const Registry registry{catalog::randomId(),
-                          site.managedEnvironment(request, body.text("Environment")).id,
-                          registryHost(body.requiredText("Host")),
-                          body.requiredText("Username"),
-                          body.requiredText("Password"),
-                          base::unixTime()};
+base::Task<api::Registry> addRegistry(Site& site, const catalog::ApiRequest& request,
+                                      const api::NewRegistry& body) {
+  const Registry registry{
+      catalog::randomId(),     site.managedEnvironment(request, body.environment).id,
+      registryHost(body.host), body.username,
+      body.password,           base::unixTime()};
   if (registry.username.size() + registry.password.size() > maxRegistrySecret)
     throw base::ApiError(400, "the user name and the password are longer than 16 KiB");
   request.extras.audited["Host"] = registry.host;
@@ -110,7 +100,7 @@ base::Task<std::string> addRegistry(Site& site, const catalog::ApiRequest& reque
   std::string action = "add registry " + registry.host;
   std::function<base::Task<>()> work = [&] { return replaceRegistry(site, request, registry); };
   co_await site.addRights(std::move(action), std::move(work));
-  co_return registryJson(site, registry);
+  co_return shownRegistry(site, registry);
 }
 
 }  // namespace
@@ -118,23 +108,23 @@ base::Task<std::string> addRegistry(Site& site, const catalog::ApiRequest& reque
 void addRegistryRoutes(Site& site) {
   catalog::ApiRoutes& routes = site.context.routes;
   routes.addClusterWide(
-      {"GET", "/drover/access/registries", "registry-credential.read",
-       "Lists registry credentials, without their passwords. Query: `environment`."},
+      {"GET", "/drover/access/registries?environment", "registry-credential.read",
+       catalog::Target::none, "Lists registry credentials, without their passwords."},
       [&site](const auto& request) { return listRegistries(site, request); });
   routes.addClusterWide(
-      {"GET", "/drover/access/registries/{id}", "registry-credential.read",
-       "Shows a registry credential, by ID or host."},
-      [&site](const auto& request) { return registryJson(site, registryOf(site, request)); });
-  routes.addClusterWide({"POST", "/drover/access/registries", "registry-credential.create",
-                         "Stores the credential for pulls from a registry. Body: `Environment`, "
-                         "`Host`, `Username`, `Password`.",
-                         maxRequestBody, 201},
-                        [&site](const auto& request) { return addRegistry(site, request); });
-  routes.addClusterWide({"DELETE", "/drover/access/registries/{id}", "registry-credential.remove",
-                         "Removes a registry credential."},
-                        [&site](const auto& request) {
-                          return revokeFor(site, request, registryOf(site, request).id, 0);
-                        });
+      {"GET", "/drover/access/registries/{id}?environment", "registry-credential.read",
+       catalog::Target::none, "Shows a registry credential, by ID or host."},
+      [&site](const auto& request) { return shownRegistry(site, registryOf(site, request)); });
+  routes.addClusterWide<api::NewRegistry>(
+      {"POST", "/drover/access/registries", "registry-credential.create", catalog::Target::none,
+       "Stores the credential for pulls from a registry.", 0, 201},
+      [&site](const auto& request, const auto& body) { return addRegistry(site, request, body); });
+  routes.addClusterWide(
+      {"DELETE", "/drover/access/registries/{id}?environment", "registry-credential.remove",
+       catalog::Target::none, "Removes a registry credential."},
+      [&site](const auto& request) {
+        return revokeFor(site, request, registryOf(site, request).id, 0);
+      });
 }
 
 }  // namespace auth

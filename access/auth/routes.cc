@@ -2,11 +2,15 @@
 
 namespace auth {
 
-base::Task<std::string> revokeFor(Site& site, const catalog::ApiRequest& request,
-                                  std::string target, int64_t expires) {
-  const std::vector<std::string> unreachable =
-      co_await site.revoke(std::move(target), request.principal, expires);
-  co_return revocationResponse(unreachable);
+base::Task<api::Revocation> revokeFor(Site& site, const catalog::ApiRequest& request,
+                                      std::string target, int64_t expires) {
+  api::Revocation revocation;
+  revocation.unreachable = co_await site.revoke(std::move(target), request.principal, expires);
+  co_return revocation;
+}
+
+Role requestedRole(const std::string& name) {
+  return parseRole(name).value_or(Role::none);
 }
 
 uint64_t versionOf(const Site& site, const std::string& key) {

@@ -16,12 +16,15 @@ void addCredentialRoutes(Site& site);
 void addRegistryRoutes(Site& site);
 
 // The response of GET /drover/access/whoami.
-std::string whoami(const Site& site, const Credential& credential,
-                   const catalog::Principal& principal);
+api::Identity whoami(const Site& site, const Credential& credential,
+                     const catalog::Principal& principal);
 
-// Revokes `target`, and returns the response.
-base::Task<std::string> revokeFor(Site& site, const catalog::ApiRequest& request,
-                                  std::string target, int64_t expires);
+// Revokes `target` in the name of the caller.
+base::Task<api::Revocation> revokeFor(Site& site, const catalog::ApiRequest& request,
+                                      std::string target, int64_t expires);
+
+// Takes a role that a request's type has checked.
+Role requestedRole(const std::string& name);
 
 // Returns the version of the stored object, or 0 if there is none.
 uint64_t versionOf(const Site& site, const std::string& key);

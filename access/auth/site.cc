@@ -82,11 +82,6 @@ bool isCredentialId(std::string_view text) {
   return text.size() == 32 && withCheckDigits(base::lowered(text.substr(0, 28))) == text;
 }
 
-std::string revocationResponse(const std::vector<std::string>& unreachable) {
-  base::JsonWriter json;
-  return json.object().members("Unreachable", unreachable).endObject().text() + "\n";
-}
-
 template <class T>
 void Site::follow(const catalog::ObjectKind<T>& kind) {
   store.watch(kind, [this](const std::string& id, std::optional<T> object) {
@@ -315,9 +310,8 @@ std::string Site::dockerHost() const {
   return "tcp://" + host + ":" + std::to_string(listeners.tlsPort);
 }
 
-std::string Site::writeCertificate(base::JsonWriter& json, const User& user,
-                                   const Environment& environment, const std::string& request,
-                                   int64_t expires) const {
+api::ClientCertificate Site::signCertificate(const User& user, const Environment& environment,
+                                             const std::string& request, int64_t expires) const {
   const cluster::ClusterConfig& config = context.agent.config();
   const Credential credential{.user = user.id, .epoch = user.epoch, .environment = environment.id};
   cluster::UserTerms terms{
@@ -331,12 +325,12 @@ std::string Site::writeCertificate(base::JsonWriter& json, const User& user,
   } catch (const cluster::CertificateError& wrong) {
     throw base::ApiError(400, std::string("CSR: ") + wrong.what());
   }
-  json.member("ID", terms.serial)
-      .member("Environment", environment.name)
-      .member("Certificate", certificate);
-  json.member("CA", context.agent.authorities() + ownChain(listeners)).member("Host", dockerHost());
-  json.member("Expires", base::timeText(expires));
-  return std::move(terms.serial);
+  return {.id = std::move(terms.serial),
+          .environment = environment.name,
+          .certificate = std::move(certificate),
+          .ca = context.agent.authorities() + ownChain(listeners),
+          .host = dockerHost(),
+          .expires = base::timeText(expires)};
 }
 
 }  // namespace auth

@@ -11,11 +11,8 @@
 
 #include "access/auth/model/directory.h"
 #include "access/auth/settings.h"
+#include "clients/api/signin.h"
 #include "cluster/catalog/context.h"
-
-namespace base {
-class JsonWriter;
-}
 
 namespace auth {
 
@@ -82,11 +79,9 @@ class Site {
   // the browser sends as Drover-Session.
   std::string startSession(const User& user, int64_t expires, catalog::ApiExtras& response) const;
 
-  // Signs a certificate request for one environment, and writes the members ID, Environment,
-  // Certificate, CA, Host and Expires. Host is empty without a tcp:// listener. Returns the ID.
-  std::string writeCertificate(base::JsonWriter& json, const User& user,
-                               const Environment& environment, const std::string& request,
-                               int64_t expires) const;
+  // Signs a certificate request for one environment.
+  api::ClientCertificate signCertificate(const User& user, const Environment& environment,
+                                         const std::string& request, int64_t expires) const;
 
  private:
   template <class T>
@@ -100,8 +95,5 @@ class Site {
   std::vector<std::function<void()>> listeners_;
   base::Timer notifyTimer_;
 };
-
-// The response of a route that revokes: {"Unreachable": [NODE, …]}.
-std::string revocationResponse(const std::vector<std::string>& unreachable);
 
 }  // namespace auth

@@ -2,7 +2,6 @@
 
 #include "access/auth/browser_session.h"
 #include "access/auth/model/decision.h"
-#include "access/auth/request_body.h"
 #include "access/auth/routes.h"
 #include "base/rfc3339.h"
 #include "cluster/ca/node_trust.h"
@@ -17,73 +16,71 @@ const User& userOf(const Site& site, const catalog::ApiRequest& request) {
   return *user;
 }
 
-void writeUser(base::JsonWriter& json, const Site& site, const User& user) {
+api::User shownUser(const Site& site, const User& user) {
   const Directory& directory = site.directory();
   const Provider* provider = directory.provider(user.provider);
-  const bool isAdmin = directory.roleOf(user, "") == Role::admin;
-  json.object().member("ID", user.id).member("Name", directory.displayName(user));
-  json.member("Version", versionOf(site, userKind.key(user.id)));
-  json.member("Provider", provider ? provider->name : "local");
-  json.member("Disabled", directory.isDisabled(user)).member("Admin", isAdmin);
-  json.member("HasPassword", !user.passwordHash.empty()).list("Groups");
-  for (const Group& group : user.groups) json.value(std::string_view(group.name));
-  json.endList().list("Roles");
+  api::User shown;
+  shown.id = user.id;
+  shown.name = directory.displayName(user);
+  shown.version = versionOf(site, userKind.key(user.id));
+  shown.provider = provider ? provider->name : "local";
+  shown.isDisabled = directory.isDisabled(user);
+  shown.isAdmin = directory.roleOf(user, "") == Role::admin;
+  shown.hasPassword = !user.passwordHash.empty();
+  for (const Group& group : user.groups) shown.groups.push_back(group.name);
   for (const auto& [id, environment] : directory.environments()) {
     const Role role = directory.roleOf(user, id);
-    if (role != Role::none && !isAdmin)
-      json.object()
-          .member("Environment", environment.name)
-          .member("Role", nameOf(role))
-          .endObject();
+    if (role != Role::none && !shown.isAdmin)
+      shown.roles.push_back({environment.name, std::string(nameOf(role))});
   }
-  json.endList().member("CreatedAt", base::timeText(user.created));
-  if (user.signedIn > 0) json.member("SignedInAt", base::timeText(user.signedIn));
-  json.endObject();
+  shown.createdAt = base::timeText(user.created);
+  if (user.signedIn > 0) shown.signedInAt = base::timeText(user.signedIn);
+  return shown;
 }
 
-std::string listUsers(const Site& site) {
-  base::JsonWriter json;
-  json.list();
+std::vector<api::User> listUsers(const Site& site) {
+  std::vector<api::User> all;
   for (const auto& [id, user] : site.directory().users()) {
-    if (!user.isServiceAccount() && !site.directory().isRemoved(user)) writeUser(json, site, user);
+    if (!user.isServiceAccount() && !site.directory().isRemoved(user))
+      all.push_back(shownUser(site, user));
   }
-  return json.endList().text() + "\n";
+  return all;
 }
 
-std::string inspectUser(const Site& site, const catalog::ApiRequest& request) {
-  base::JsonWriter json;
-  writeUser(json, site, userOf(site, request));
-  return json.text() + "\n";
-}
-
-base::Task<std::string> updateUser(Site& site, const catalog::ApiRequest& request) {
-  const std::optional<bool> disables = RequestBody(request.body, {"Disabled"}).flag("Disabled");
-  if (!disables) throw base::ApiError(400, "Disabled is required");
+base::Task<base::Encoded<api::UserUpdated>> updateUser(Site& site,
+                                                       const catalog::ApiRequest& request,
+                                                       bool disables) {
   const User user = userOf(site, request);
   checkVersion(site, request, userKind.key(user.id));
-  request.extras.audited["Disabled"] = *disables ? "true" : "false";
-  if (*disables) co_return co_await revokeFor(site, request, user.epoch, 0);
+  request.extras.audited["Disabled"] = disables ? "true" : "false";
+  base::Encoded<api::UserUpdated> response;
+  if (disables) {
+    const api::Revocation revocation = co_await revokeFor(site, request, user.epoch, 0);
+    response.json = base::encodeJson(revocation);
+    co_return response;
+  }
   auto enable = [&site](std::optional<User>& stored) {
     if (!stored || !site.directory().isDisabled(*stored)) return false;
     stored->epoch = randomHex(12);
     return true;
   };
   co_await site.store.update(userKind, user.id, enable, catalog::Wait::allNodes, user.name);
-  co_return inspectUser(site, request);
+  response.json = base::encodeJson(shownUser(site, userOf(site, request)));
+  co_return response;
 }
 
 // The role bindings of a provider's user go by the provider's ID, and would admit the user again.
-base::Task<std::string> removeUser(Site& site, const catalog::ApiRequest& request) {
+base::Task<api::Revocation> removeUser(Site& site, const catalog::ApiRequest& request) {
   const User user = userOf(site, request);
   std::set<std::string> bindings;
   const Subject subject{Subject::Kind::user, user.provider, user.name, user.externalId};
   for (const Binding* each : site.directory().bindingsOf(subject)) bindings.insert(each->id);
-  std::string response = co_await revokeFor(site, request, user.id, 0);
+  api::Revocation response = co_await revokeFor(site, request, user.id, 0);
   for (const std::string& id : bindings) co_await site.revoke(id, request.principal, 0);
   co_return response;
 }
 
-base::Task<std::string> logOut(Site& site, const catalog::ApiRequest& request) {
+base::Task<api::Revocation> logOut(Site& site, const catalog::ApiRequest& request) {
   if (request.principal.user.empty())
     throw base::ApiError(400,
                          "only a user's certificate, session or token can be signed out; an admin "
@@ -94,59 +91,59 @@ base::Task<std::string> logOut(Site& site, const catalog::ApiRequest& request) {
 
 }  // namespace
 
-std::string whoami(const Site& site, const Credential& credential,
-                   const catalog::Principal& principal) {
+api::Identity whoami(const Site& site, const Credential& credential,
+                     const catalog::Principal& principal) {
   const Directory& directory = site.directory();
   const User* user = directory.user(credential.user);
   const Provider* provider = user ? directory.provider(user->provider) : nullptr;
-  base::JsonWriter json;
-  json.object()
-      .member("ID", credential.user)
-      .member("Name", principal.name)
-      .member("Admin", principal.isAdmin());
-  json.member("Provider", provider                            ? provider->name
-                          : user && !user->isServiceAccount() ? "local"
-                                                              : "");
-  json.member("HasPassword", user && !user->passwordHash.empty());
-  json.object("Credential").member("ID", credential.id).member("Kind", nameOf(credential.kind));
-  if (credential.expires > 0) json.member("Expires", base::timeText(credential.expires));
-  json.endObject().member("Environment", environmentName(directory, principal.environment));
-  json.member("Role", nameOf(principal.role)).list("Permissions");
+  api::Identity shown;
+  shown.id = credential.user;
+  shown.name = principal.name;
+  shown.isAdmin = principal.isAdmin();
+  shown.provider = provider ? provider->name : user && !user->isServiceAccount() ? "local" : "";
+  shown.hasPassword = user && !user->passwordHash.empty();
+  shown.credential = {credential.id, std::string(nameOf(credential.kind)), {}};
+  if (credential.expires > 0) shown.credential.expires = base::timeText(credential.expires);
+  shown.environment = environmentName(directory, principal.environment);
+  shown.role = nameOf(principal.role);
   for (const Permission each : {Permission::view, Permission::operate, Permission::deploy,
                                 Permission::manage, Permission::admin}) {
-    if (principal.role >= roleFor(each)) json.value(nameOf(each));
+    if (principal.role >= roleFor(each)) shown.permissions.emplace_back(nameOf(each));
   }
-  json.endList().list("Environments");
   for (const auto& [id, environment] : directory.environments()) {
     const Role role = directory.roleOf(credential, id);
     if (role == Role::none || directory.isRevoked(id) || !site.context.agent.clustered()) continue;
-    json.object().member("ID", id).member("Name", environment.name).member("Role", nameOf(role));
-    json.member("Nodes", site.context.view.nodesOf(environment.name).size()).endObject();
+    shown.environments.push_back({id, environment.name, std::string(nameOf(role)),
+                                  site.context.view.nodesOf(environment.name).size()});
   }
-  json.endList().member("AccessControl", directory.isInUse()).member("WebURL", site.anyWebUrl());
+  shown.hasAccessControl = directory.isInUse();
+  shown.webUrl = site.anyWebUrl();
   if (site.context.agent.clustered())
-    json.member("CAHash", cluster::digestText(site.context.agent.config().authorities.front()));
-  return json.endObject().text() + "\n";
+    shown.caHash = cluster::digestText(site.context.agent.config().authorities.front());
+  return shown;
 }
 
 void addUserRoutes(Site& site) {
   catalog::ApiRoutes& routes = site.context.routes;
-  routes.addClusterWide({"POST", "/drover/access/logout", "self.logout",
+  routes.addClusterWide({"POST", "/drover/access/logout", "self.logout", catalog::Target::none,
                          "Revokes the request's own certificate, session or token."},
                         [&site](const auto& request) { return logOut(site, request); });
+  routes.addClusterWide({"GET", "/drover/access/users", "user.read", catalog::Target::none,
+                         "Lists the users with their roles."},
+                        [&site](const auto&) { return listUsers(site); });
   routes.addClusterWide(
-      {"GET", "/drover/access/users", "user.read", "Lists the users with their roles."},
-      [&site](const auto&) { return listUsers(site); });
-  routes.addClusterWide({"GET", "/drover/access/users/{id...}", "user.read",
-                         "Shows a user, by ID, `NAME` or `PROVIDER/NAME`."},
-                        [&site](const auto& request) { return inspectUser(site, request); });
-  routes.addClusterWide(
-      {"POST", "/drover/access/users/{id...}/update", "user.update",
-       "Disables a user, which revokes all of its credentials, or enables it. Body: `Disabled`.",
-       maxRequestBody},
-      [&site](const auto& request) { return updateUser(site, request); });
+      {"GET", "/drover/access/users/{id...}", "user.read", catalog::Target::none,
+       "Shows a user, by ID, `NAME` or `PROVIDER/NAME`."},
+      [&site](const auto& request) { return shownUser(site, userOf(site, request)); });
+  routes.addClusterWide<api::UserUpdate>(
+      {"POST", "/drover/access/users/{id...}/update?version:integer", "user.update",
+       catalog::Target::none,
+       "Disables a user, which revokes all of its credentials, or enables it."},
+      [&site](const auto& request, const auto& body) {
+        return updateUser(site, request, *body.isDisabled);
+      });
   routes.addClusterWide({"DELETE", "/drover/access/users/{id...}", "user.remove",
-                         "Removes a user, and revokes its credentials."},
+                         catalog::Target::none, "Removes a user, and revokes its credentials."},
                         [&site](const auto& request) { return removeUser(site, request); });
 }
 

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "access/auth/request_body.h"
+#include "access/auth/routes.h"
 #include "base/api_error.h"
 #include "base/digest.h"
 #include "base/duration.h"
@@ -52,22 +52,19 @@ Invitations::Invitations(auth::Site& site, audit::Log& audit)
 
   using Request = const catalog::ApiRequest&;
   catalog::ApiRoutes& routes = site.context.routes;
-  routes.addClusterWide(
-      {"GET", "/drover/access/invitations", "invitation.read", "Lists the open invitations."},
-      [this](Request request) { return list(request); });
-  routes.addClusterWide({"POST", "/drover/access/invitations", "invitation.create",
-                         "Creates a one-time link that gives a role.", 4096, 201},
-                        [this](Request request) { return create(request); });
-  routes.addClusterWide(
-      {"GET", "/drover/access/invitations/{id}", "invitation.read", "Shows an invitation."},
-      [this](Request request) {
-        base::JsonWriter json;
-        describe(json.object(), managed(request));
-        return json.endObject().text();
-      });
-  routes.addClusterWide(
-      {"DELETE", "/drover/access/invitations/{id}", "invitation.remove", "Revokes an invitation."},
-      [this](Request request) { return remove(request); });
+  routes.addClusterWide({"GET", "/drover/access/invitations?environment", "invitation.read",
+                         catalog::Target::none, "Lists the open invitations."},
+                        [this](Request request) { return list(request); });
+  routes.addClusterWide<api::NewInvitation>(
+      {"POST", "/drover/access/invitations", "invitation.create", catalog::Target::none,
+       "Creates a one-time link that gives a role.", 4096, 201},
+      [this](Request request, const auto& body) { return create(request, body); });
+  routes.addClusterWide({"GET", "/drover/access/invitations/{id}", "invitation.read",
+                         catalog::Target::none, "Shows an invitation."},
+                        [this](Request request) { return describe(managed(request)); });
+  routes.addClusterWide({"DELETE", "/drover/access/invitations/{id}", "invitation.remove",
+                         catalog::Target::none, "Revokes an invitation."},
+                        [this](Request request) { return remove(request); });
 }
 
 std::string Invitations::environmentOf(const Invitation& invitation) const {
@@ -76,26 +73,27 @@ std::string Invitations::environmentOf(const Invitation& invitation) const {
   return environment ? environment->name : "";
 }
 
-void Invitations::describe(base::JsonWriter& json, const Invitation& invitation) const {
-  json.member("ID", invitation.id).member("Environment", environmentOf(invitation));
-  json.member("Role", auth::nameOf(invitation.role)).member("CreatedBy", invitation.createdBy);
-  json.member("CreatedAt", base::timeText(invitation.created));
-  json.member("Expires", base::timeText(invitation.expires));
+api::Invitation Invitations::describe(const Invitation& invitation) const {
+  return {.id = invitation.id,
+          .environment = environmentOf(invitation),
+          .role = std::string(auth::nameOf(invitation.role)),
+          .createdBy = invitation.createdBy,
+          .createdAt = base::timeText(invitation.created),
+          .expires = base::timeText(invitation.expires),
+          .link = {}};
 }
 
-std::string Invitations::list(const catalog::ApiRequest& request) const {
+std::vector<api::Invitation> Invitations::list(const catalog::ApiRequest& request) const {
   const std::string named = request.query.value("environment");
   const std::string only = named.empty() ? "" : site_.managedEnvironment(request, named).id;
-  base::JsonWriter json;
-  json.list();
+  std::vector<api::Invitation> all;
   for (const auto& [id, each] : site_.store.list(invitationKind)) {
     if (!isManagedBy(each, request.principal) || (!only.empty() && each.environment != only) ||
         !whyUnusable(each, site_.directory(), base::unixTime()).empty())
       continue;
-    describe(json.object(), each);
-    json.endObject();
+    all.push_back(describe(each));
   }
-  return json.endList().text();
+  return all;
 }
 
 Invitation Invitations::managed(const catalog::ApiRequest& request) const {
@@ -106,25 +104,24 @@ Invitation Invitations::managed(const catalog::ApiRequest& request) const {
   return *found;
 }
 
-base::Task<std::string> Invitations::remove(const catalog::ApiRequest& request) {
+base::Task<api::Revocation> Invitations::remove(const catalog::ApiRequest& request) {
   const Invitation invitation = managed(request);
   request.extras.audited["Role"] = auth::nameOf(invitation.role);
   request.extras.audited["Environment"] = environmentOf(invitation);
-  const auto unreachable = co_await site_.revoke(invitation.id, request.principal, 0);
-  co_return auth::revocationResponse(unreachable);
+  return auth::revokeFor(site_, request, invitation.id, 0);
 }
 
-base::Task<std::string> Invitations::create(const catalog::ApiRequest& request) {
-  const auth::RequestBody body(request.body, {"Environment", "Role", "ValidFor"});
-  const auth::Role role = body.role();
+base::Task<api::Invitation> Invitations::create(const catalog::ApiRequest& request,
+                                                const api::NewInvitation& body) {
+  const auth::Role role = auth::requestedRole(body.role);
   request.extras.audited["Role"] = auth::nameOf(role);
   if (role > request.principal.role)
     throw base::ApiError(403, "Role: an invitation cannot give more than the inviter's own role");
   Invitation invitation{
-      .id = "", .role = role, .expires = base::unixTime() + validityOf(body.text("ValidFor"))};
+      .id = "", .role = role, .expires = base::unixTime() + validityOf(body.validFor)};
   if (role != auth::Role::admin) {
-    invitation.environment = site_.managedEnvironment(request, body.text("Environment")).id;
-  } else if (!body.text("Environment").empty()) {
+    invitation.environment = site_.managedEnvironment(request, body.environment).id;
+  } else if (!body.environment.empty()) {
     throw base::ApiError(400, "Environment: the role admin is for the whole cluster; leave it out");
   }
   request.extras.audited["Environment"] = environmentOf(invitation);
@@ -136,9 +133,9 @@ base::Task<std::string> Invitations::create(const catalog::ApiRequest& request) 
 
   const std::string link = co_await issue(invitation, request);
   request.extras.audited["TargetID"] = invitation.id;
-  base::JsonWriter json;
-  describe(json.object(), invitation);
-  co_return json.member("Link", link).endObject().text();
+  api::Invitation created = describe(invitation);
+  created.link = link;
+  co_return created;
 }
 
 base::Task<std::string> Invitations::passwordLink(const auth::User& user,

@@ -34,13 +34,14 @@ class Invitations {
   std::string environmentOf(const Invitation& invitation) const;
 
  private:
-  base::Task<std::string> create(const catalog::ApiRequest& request);
+  base::Task<api::Invitation> create(const catalog::ApiRequest& request,
+                                     const api::NewInvitation& body);
   // Completes the invitation, stores it, and returns its link.
   base::Task<std::string> issue(Invitation& invitation, const catalog::ApiRequest& request);
-  std::string list(const catalog::ApiRequest& request) const;
+  std::vector<api::Invitation> list(const catalog::ApiRequest& request) const;
   Invitation managed(const catalog::ApiRequest& request) const;
-  base::Task<std::string> remove(const catalog::ApiRequest& request);
-  void describe(base::JsonWriter& json, const Invitation& invitation) const;
+  base::Task<api::Revocation> remove(const catalog::ApiRequest& request);
+  api::Invitation describe(const Invitation& invitation) const;
   base::Task<> collect();
 
   auth::Site& site_;

@@ -21,23 +21,22 @@ constexpr base::milliseconds ldapRefusalTime(1000);
 Login::Login(Deps deps) : deps_(deps) {
   using Request = const catalog::ApiRequest&;
   catalog::ApiRoutes& routes = deps.site.context.routes;
-  routes.addClusterWide({"GET", "/drover/login", "login.read", "Lists the ways to sign in."},
+  constexpr auto none = catalog::Target::none;
+  routes.addClusterWide({"GET", "/drover/login", "login.read", none, "Lists the ways to sign in."},
                         [this](Request) { return listProviders(); });
-  routes.addClusterWide({"POST", "/drover/login/start", "login.start",
-                         "Starts a sign-in with OpenID Connect or GitHub.", maxLoginBody},
-                        [this](Request request) {
-                          return withRetryAfter(request,
-                                                startOAuth(deps_.site, deps_.program, request));
-                        });
-  routes.addClusterWide({"GET", callbackPath, "login.start",
-                         "Passes a provider's response to the client that is signing in."},
+  routes.addClusterWide<api::OAuthStart>(
+      {"POST", "/drover/login/start", "login.start", none,
+       "Starts a sign-in with OpenID Connect or GitHub.", maxLoginBody},
+      [this](Request request, const auto& body) {
+        return startOAuth(deps_.site, deps_.program, request, body);
+      });
+  routes.addClusterWide({.method = "GET",
+                         .pattern = callbackPath,
+                         .action = "login.start",
+                         .target = none,
+                         .help = "Passes a provider's response to the client that is signing in.",
+                         .responseMedia = "text/plain; charset=utf-8"},
                         [this](Request request) { return relayCallback(deps_.site, request); });
-  const auto addWay = [&](const char* path, std::string_view help, Way way) {
-    routes.addClusterWide({"POST", path, "login.finish", help, maxLoginBody},
-                          [this, path, way](Request request) {
-                            return withRetryAfter(request, audited(request, path, way));
-                          });
-  };
   addWay("/drover/login/password", "Signs in with a local or an LDAP password.",
          &Login::withPassword);
   addWay("/drover/login/finish", "Signs in with the code from the callback.", &Login::withCode);
@@ -45,22 +44,31 @@ Login::Login(Deps deps) : deps_(deps) {
          &Login::withInvitation);
 }
 
-std::string Login::listProviders() const {
+template <class Body>
+void Login::addWay(const char* path, std::string_view help,
+                   base::Task<api::SignedIn> (Login::*way)(Attempt&, const Body&)) {
+  deps_.site.context.routes.addClusterWide<Body>(
+      {"POST", path, "login.finish", catalog::Target::none, help, maxLoginBody},
+      [this, path, way](const catalog::ApiRequest& request, const Body& body) {
+        return audited(request, path, [this, way, &body](Attempt& attempt) {
+          return (this->*way)(attempt, body);
+        });
+      });
+}
+
+api::SignInOptions Login::listProviders() const {
   std::map<std::string, std::string> types;
   for (const auto& [id, each] : directory_.providers()) {
     if (!directory_.isRevoked(id)) types.emplace(each.name, each.type);
   }
-  base::JsonWriter json;
-  json.object().list("Providers");
-  if (deps_.site.settings.localPasswords)
-    json.object().member("Name", "local").member("Type", "local").endObject();
-  for (const auto& [name, type] : types)
-    json.object().member("Name", name).member("Type", type).endObject();
-  return json.endList().member("CAHash", caHashOf(deps_.site)).endObject().text();
+  api::SignInOptions options{{}, caHashOf(deps_.site)};
+  if (deps_.site.settings.localPasswords) options.providers.push_back({"local", "local"});
+  for (const auto& [name, type] : types) options.providers.push_back({name, type});
+  return options;
 }
 
-base::Task<std::string> Login::audited(const catalog::ApiRequest& request, const char* route,
-                                       Way way) {
+base::Task<api::SignedIn> Login::audited(const catalog::ApiRequest& request, const char* route,
+                                         Way way) {
   const base::Loop& loop = deps_.site.context.loop;
   const base::Time began = loop.now();
   Attempt attempt{request,
@@ -76,8 +84,8 @@ base::Task<std::string> Login::audited(const catalog::ApiRequest& request, const
     if (deps_.audit.isEnabled()) deps_.audit.write(attempt.entry);
   };
   try {
-    base::Task<std::string> work = (this->*way)(attempt);
-    std::string response = co_await work;
+    base::Task<api::SignedIn> work = way(attempt);
+    api::SignedIn response = co_await work;
     if (!attempt.entry.user.empty()) write(audit::Entry::Decision::finished, 200, "");
     co_return response;
   } catch (const base::ApiError& error) {
@@ -91,16 +99,14 @@ base::Task<std::string> Login::audited(const catalog::ApiRequest& request, const
   }
 }
 
-base::Task<std::string> Login::withPassword(Attempt& attempt) {
-  const auth::RequestBody body(
-      attempt.request.body, {"Provider", "User", "Password", "Invitation", "CSR", "Environment"});
+base::Task<api::SignedIn> Login::withPassword(Attempt& attempt, const api::PasswordSignIn& body) {
   std::optional<Invitation> invitation = invitationIn(body);
-  const std::string providerName = body.text("Provider");
+  const std::string& providerName = body.provider;
   std::optional<auth::User> user;
   if (providerName.empty() || providerName == "local") {
-    const std::string name = base::lowered(base::trimmed(body.text("User")));
+    const std::string name = base::lowered(base::trimmed(body.user));
     if (directory_.userNamed("", name)) attempt.entry.user = name;
-    user = co_await deps_.passwords.verify(name, body.text("Password"), attempt.request.client);
+    user = co_await deps_.passwords.verify(name, body.password, attempt.request.client);
     if (!user) refusePassword();
   } else {
     const auth::Provider* provider = directory_.provider(providerName);
@@ -113,10 +119,10 @@ base::Task<std::string> Login::withPassword(Attempt& attempt) {
 }
 
 base::Task<ProvedIdentity> Login::bind(Attempt& attempt, auth::Provider provider,
-                                       const auth::RequestBody& body) {
+                                       const api::PasswordSignIn& body) {
   base::Loop& loop = deps_.site.context.loop;
   const base::Time earliestRefusal = loop.now() + ldapRefusalTime;
-  const std::string name(base::trimmed(body.text("User")));
+  const std::string name(base::trimmed(body.user));
   attempt.entry.details["Provider"] = provider.name;
   if (const auth::User* known = directory_.userNamed(provider.id, name))
     attempt.entry.user = directory_.displayName(*known);
@@ -124,7 +130,7 @@ base::Task<ProvedIdentity> Login::bind(Attempt& attempt, auth::Provider provider
   deps_.throttle.begin(guess, loop.now());
   Call call{"ldap.signin",
             attempt.request.client,
-            {{"User", name}, {"Password", body.text("Password")}},
+            {{"User", name}, {"Password", body.password}},
             provider};
   const rapidjson::Document response = co_await deps_.program.run(std::move(call));
   const bool isRefused = base::member(response, "Refused") != nullptr;
@@ -138,35 +144,32 @@ base::Task<ProvedIdentity> Login::bind(Attempt& attempt, auth::Provider provider
   co_return proved;
 }
 
-base::Task<std::string> Login::withCode(Attempt& attempt) {
-  const auth::RequestBody body(attempt.request.body,
-                               {"Code", "Verifier", "Invitation", "CSR", "Environment"});
+base::Task<api::SignedIn> Login::withCode(Attempt& attempt, const api::CodeSignIn& body) {
   std::optional<Invitation> invitation = invitationIn(body);
-  std::string code(base::trimmed(body.text("Code")));
+  std::string code(base::trimmed(body.code));
   ProvedIdentity proved = co_await finishOAuth(deps_.site, deps_.program, std::move(code),
-                                               body.text("Verifier"), attempt.request.client);
+                                               body.verifier, attempt.request.client);
   auth::User user = co_await admit(attempt, std::move(proved), invitation.has_value());
   co_return co_await complete(attempt, body, std::move(user), std::move(invitation));
 }
 
-base::Task<std::string> Login::withInvitation(Attempt& attempt) {
-  const auth::RequestBody body(attempt.request.body,
-                               {"Invitation", "User", "Password", "CSR", "Environment"});
-  std::optional<Invitation> invitation = deps_.invitations.find(body.text("Invitation"));
-  auth::User user{.id = "", .name = body.text("User")};
+base::Task<api::SignedIn> Login::withInvitation(Attempt& attempt,
+                                                const api::InvitationSignIn& body) {
+  std::optional<Invitation> invitation = deps_.invitations.find(body.invitation);
+  auth::User user{.id = "", .name = body.user};
   if (invitation->isForPassword()) user = activeUser(directory_, invitation->user);
-  if (body.value("Password").IsNull()) {
-    base::JsonWriter json;
-    json.object().member("Environment", deps_.invitations.environmentOf(*invitation));
-    json.member("Role", invitation->isForPassword() ? "" : auth::nameOf(invitation->role));
-    if (invitation->isForPassword()) json.member("User", user.name);
-    json.member("Expires", base::timeText(invitation->expires));
-    co_return json.endObject().text();
+  if (!body.password) {
+    api::SignedIn shown;
+    shown.environment = deps_.invitations.environmentOf(*invitation);
+    shown.role = invitation->isForPassword() ? "" : auth::nameOf(invitation->role);
+    if (invitation->isForPassword()) shown.user = user.name;
+    shown.expires = base::timeText(invitation->expires);
+    co_return shown;
   }
 
   if (!invitation->isForPassword()) checkNewUserName(directory_, user.name);
   user.passwordHash =
-      co_await deps_.passwords.hash("Password", body.text("Password"), attempt.request.client);
+      co_await deps_.passwords.hash("Password", *body.password, attempt.request.client);
   if (invitation->isForPassword()) {
     attempt.entry.user = user.name;
     co_await deps_.invitations.consume(*invitation, attempt.entry);
@@ -183,9 +186,9 @@ base::Task<std::string> Login::withInvitation(Attempt& attempt) {
   co_return co_await complete(attempt, body, std::move(user), std::move(invitation));
 }
 
-std::optional<Invitation> Login::invitationIn(const auth::RequestBody& body) const {
-  if (body.text("Invitation").empty()) return std::nullopt;
-  Invitation invitation = deps_.invitations.find(body.text("Invitation"));
+std::optional<Invitation> Login::invitationIn(const api::SignIn& body) const {
+  if (body.invitation.empty()) return std::nullopt;
+  Invitation invitation = deps_.invitations.find(body.invitation);
   if (invitation.isForPassword())
     throw base::ApiError(400, "Invitation: this link is for choosing a password");
   return invitation;
@@ -217,10 +220,10 @@ base::Task<> Login::accept(Attempt& attempt, const Invitation& invitation, auth:
   co_await deps_.invitations.grant(invitation, user);
 }
 
-base::Task<std::string> Login::complete(Attempt& attempt, const auth::RequestBody& body,
-                                        auth::User user, std::optional<Invitation> invitation) {
+base::Task<api::SignedIn> Login::complete(Attempt& attempt, const api::SignIn& body,
+                                          auth::User user, std::optional<Invitation> invitation) {
   if (invitation) {
-    const std::string only = body.text("Environment");
+    const std::string& only = body.environment;
     if (!only.empty() && !directory_.environment(only))
       throw base::ApiError(404, "No such environment: " + only.substr(0, 64));
     // A new user has no other role, so the sign-in would fail after it has used up the invitation.
@@ -238,38 +241,37 @@ base::Task<std::string> Login::complete(Attempt& attempt, const auth::RequestBod
     throw base::ApiError(403, "the user's credentials were revoked meanwhile; sign in again");
 
   const int64_t expires = base::unixTime() + auth::signInLifetime;
-  base::JsonWriter json;
-  json.object().member("User", attempt.entry.user);
-  json.member("Expires", base::timeText(expires));
-  if (body.text("CSR").empty()) {
-    json.member("Session", deps_.site.startSession(user, expires, attempt.request.extras));
+  api::SignedIn signedIn;
+  signedIn.user = attempt.entry.user;
+  signedIn.expires = base::timeText(expires);
+  if (body.csr.empty()) {
+    signedIn.session = deps_.site.startSession(user, expires, attempt.request.extras);
   } else {
-    writeCertificates(json, attempt, body, user, expires);
+    signedIn.certificates = signCertificates(attempt, body, user, expires);
   }
-  co_return json.endObject().text();
+  co_return signedIn;
 }
 
-void Login::writeCertificates(base::JsonWriter& json, Attempt& attempt,
-                              const auth::RequestBody& body, const auth::User& user,
-                              int64_t expires) const {
-  const std::string only = body.text("Environment");
+std::vector<api::ClientCertificate> Login::signCertificates(Attempt& attempt,
+                                                            const api::SignIn& body,
+                                                            const auth::User& user,
+                                                            int64_t expires) const {
+  const std::string& only = body.environment;
   std::string& issued = attempt.entry.credential;
-  json.list("Certificates");
+  std::vector<api::ClientCertificate> all;
   for (const auto& [id, environment] : directory_.environments()) {
     if ((!only.empty() && only != id && only != environment.name) || !directory_.environment(id) ||
         directory_.roleOf(user, id) == auth::Role::none)
       continue;
-    const std::string serial =
-        deps_.site.writeCertificate(json.object(), user, environment, body.text("CSR"), expires);
-    issued.append(issued.empty() ? "" : " ").append(serial);
-    json.endObject();
+    all.push_back(deps_.site.signCertificate(user, environment, body.csr, expires));
+    issued.append(issued.empty() ? "" : " ").append(all.back().id);
   }
-  json.endList();
   if (issued.empty())
     throw base::ApiError(403, "user " + attempt.entry.user + " has no role in " +
                                   (only.empty() ? "any" : "that") +
                                   " environment; its owner can add one with \"docker drover "
                                   "member add\"");
+  return all;
 }
 
 }  // namespace signin

@@ -6,7 +6,6 @@
 #include <string>
 
 #include "access/audit/log.h"
-#include "access/auth/request_body.h"
 #include "access/signin/oauth.h"
 #include "access/signin/passwords.h"
 
@@ -30,26 +29,28 @@ class Login {
     const catalog::ApiRequest& request;
     audit::Entry entry;  // has a user only once the name is known to be one
   };
-  using Way = base::Task<std::string> (Login::*)(Attempt&);
+  using Way = std::function<base::Task<api::SignedIn>(Attempt&)>;
 
-  std::string listProviders() const;
-  base::Task<std::string> audited(const catalog::ApiRequest& request, const char* route, Way way);
-
-  base::Task<std::string> withPassword(Attempt& attempt);
-  base::Task<std::string> withCode(Attempt& attempt);
-  base::Task<std::string> withInvitation(Attempt& attempt);
-
+  template <class Body>
+  void addWay(const char* path, std::string_view help,
+              base::Task<api::SignedIn> (Login::*way)(Attempt&, const Body&));
+  api::SignInOptions listProviders() const;
+  base::Task<api::SignedIn> audited(const catalog::ApiRequest& request, const char* route, Way way);
+  base::Task<api::SignedIn> withPassword(Attempt& attempt, const api::PasswordSignIn& body);
+  base::Task<api::SignedIn> withCode(Attempt& attempt, const api::CodeSignIn& body);
+  base::Task<api::SignedIn> withInvitation(Attempt& attempt, const api::InvitationSignIn& body);
   base::Task<ProvedIdentity> bind(Attempt& attempt, auth::Provider provider,
-                                  const auth::RequestBody& body);
+                                  const api::PasswordSignIn& body);
   // Returns the invitation that a sign-in names, if any.
-  std::optional<Invitation> invitationIn(const auth::RequestBody& body) const;
+  std::optional<Invitation> invitationIn(const api::SignIn& body) const;
   base::Task<auth::User> admit(Attempt& attempt, ProvedIdentity proved, bool isInvited);
   // Creates the user first if it has no ID.
   base::Task<> accept(Attempt& attempt, const Invitation& invitation, auth::User& user);
-  base::Task<std::string> complete(Attempt& attempt, const auth::RequestBody& body, auth::User user,
-                                   std::optional<Invitation> invitation);
-  void writeCertificates(base::JsonWriter& json, Attempt& attempt, const auth::RequestBody& body,
-                         const auth::User& user, int64_t expires) const;
+  base::Task<api::SignedIn> complete(Attempt& attempt, const api::SignIn& body, auth::User user,
+                                     std::optional<Invitation> invitation);
+  std::vector<api::ClientCertificate> signCertificates(Attempt& attempt, const api::SignIn& body,
+                                                       const auth::User& user,
+                                                       int64_t expires) const;
 
   const Deps deps_;
   const auth::Directory& directory_ = deps_.site.directory();

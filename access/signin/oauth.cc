@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "access/auth/request_body.h"
 #include "access/signin/oauth_flow.h"
 #include "base/digest.h"
 #include "base/utf8.h"
@@ -46,18 +45,18 @@ std::string callbackError(const auth::Site& site, const OAuthFlow& flow,
 
 }  // namespace
 
-base::Task<std::string> startOAuth(auth::Site& site, Program& program,
-                                   const catalog::ApiRequest& request) {
-  const auth::RequestBody body(request.body, {"Provider", "Challenge", "Return"});
-  const auth::Provider* found = site.directory().provider(body.text("Provider"));
+base::Task<api::OAuthRedirect> startOAuth(auth::Site& site, Program& program,
+                                          const catalog::ApiRequest& request,
+                                          const api::OAuthStart& body) {
+  const auth::Provider* found = site.directory().provider(body.provider);
   if (!found || found->type == "ldap")
     throw base::ApiError(400, "Provider: must name a provider of the type oidc or github");
   const auth::Provider provider = *found;
   const bool isOidc = provider.type == "oidc";
-  const rapidjson::Value& target = body.value("Return");
+  const rapidjson::Document target = base::parseJson(body.returnTo.text);
   const OAuthFlow flow{provider.id,
-                       body.text("Challenge"),
-                       target.IsUint() ? std::to_string(target.GetUint()) : body.text("Return"),
+                       body.challenge,
+                       target.IsString() ? std::string(base::asText(target)) : body.returnTo.text,
                        site.webUrl().append(callbackPath),
                        isOidc ? auth::randomHex(16) : "",
                        auth::randomHex(24),
@@ -77,29 +76,27 @@ base::Task<std::string> startOAuth(auth::Site& site, Program& program,
   }
   const std::string state = site.seal(statePurpose, encodeFlow(flow));
   const std::string_view scopes = isOidc ? base::text(settings, "scopes") : "read:org";
-  const std::string url =
-      authorizationUrl({endpoint, base::text(settings, "client_id"), scopes, state}, flow);
-  base::JsonWriter json;
-  co_return json.object().member("URL", url).endObject().text();
+  api::OAuthRedirect redirect{
+      authorizationUrl({endpoint, base::text(settings, "client_id"), scopes, state}, flow)};
+  co_return redirect;
 }
 
-std::string relayCallback(const auth::Site& site, const catalog::ApiRequest& request) {
+catalog::Content<> relayCallback(const auth::Site& site, const catalog::ApiRequest& request) {
   OAuthFlow flow = openFlow(site, statePurpose, request.query.value("state"));
   const std::string error = callbackError(site, flow, request.query);
   flow.code = request.query.value("code");
   const std::string value = error.empty() ? site.seal(codePurpose, encodeFlow(flow)) : error;
   catalog::ApiExtras& response = request.extras;
-  response.contentType = "text/plain; charset=utf-8";
   response.headers +=
       "Cache-Control: no-store\r\nReferrer-Policy: no-referrer\r\nX-Content-Type-Options: "
       "nosniff\r\n";
   if (const auto url = returnUrl(flow, error.empty() ? "code" : "error", value)) {
     response.status = 303;
     response.headers += "Location: " + *url + "\r\n";
-    return "See Other\n";
+    return {"See Other\n"};
   }
   if (!error.empty()) response.status = 403;
-  return value + "\n";
+  return {value + "\n"};
 }
 
 base::Task<ProvedIdentity> finishOAuth(auth::Site& site, Program& program, std::string code,

@@ -14,12 +14,13 @@ namespace signin {
 
 inline constexpr std::string_view callbackPath = "/drover/login/callback";
 
-// Returns {"URL": …}, where the browser signs in.
-base::Task<std::string> startOAuth(auth::Site& site, Program& program,
-                                   const catalog::ApiRequest& request);
+// Returns the URL at which the browser signs in.
+base::Task<api::OAuthRedirect> startOAuth(auth::Site& site, Program& program,
+                                          const catalog::ApiRequest& request,
+                                          const api::OAuthStart& body);
 
 // Passes the provider's code, or its error, to the client that has started the flow.
-std::string relayCallback(const auth::Site& site, const catalog::ApiRequest& request);
+catalog::Content<> relayCallback(const auth::Site& site, const catalog::ApiRequest& request);
 
 struct ProvedIdentity {
   auth::Provider provider;

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "access/auth/request_body.h"
 #include "access/signin/users.h"
 
 namespace signin {
@@ -17,45 +16,32 @@ void requirePasswords(const auth::Site& site) {
     throw base::ApiError(403, std::string(passwordsAreOff) + "; sign in with a provider");
 }
 
-std::string userResponse(const auth::User& user, const std::string& link,
-                         const std::vector<std::string>& unreachable, std::string_view warning) {
-  base::JsonWriter json;
-  json.object().member("ID", user.id).member("Name", user.name);
-  if (!link.empty()) json.member("Link", link);
-  if (!warning.empty()) json.member("Warning", warning);
-  return json.members("Unreachable", unreachable).endObject().text();
+api::LocalUser localUser(const auth::User& user) {
+  api::LocalUser shown;
+  shown.id = user.id;
+  shown.name = user.name;
+  return shown;
 }
 
 }  // namespace
-
-base::Task<std::string> withRetryAfter(const catalog::ApiRequest& request,
-                                       base::Task<std::string> response) {
-  try {
-    co_return co_await response;
-  } catch (const TooManyAttempts& error) {
-    request.extras.status = error.status();
-    request.extras.headers += "Retry-After: " + std::to_string(error.seconds) + "\r\n";
-    co_return base::JsonWriter().object().member("message", error.what()).endObject().text();
-  }
-}
 
 Passwords::Passwords(auth::Site& site, Program& program, Throttle& throttle,
                      Invitations& invitations)
     : site_(site), program_(program), throttle_(throttle), invitations_(invitations) {
   using Request = const catalog::ApiRequest&;
   catalog::ApiRoutes& routes = site.context.routes;
-  routes.addClusterWide(
-      {"POST", "/drover/access/users", "user.create",
+  routes.addClusterWide<api::NewUser>(
+      {"POST", "/drover/access/users", "user.create", catalog::Target::none,
        "Creates a local user, with a password or a link to choose one.", maxPasswordBody, 201},
-      [this](Request request) { return createUser(request); });
-  routes.addClusterWide(
-      {"POST", "/drover/access/users/{id}/reset", "user.update",
+      [this](Request request, const auto& body) { return createUser(request, body); });
+  routes.addClusterWide<api::NewPassword>(
+      {"POST", "/drover/access/users/{id}/reset", "user.update", catalog::Target::none,
        "Replaces a user's password, and revokes the user's credentials.", maxPasswordBody},
-      [this](Request request) { return reset(request); });
-  routes.addClusterWide(
-      {"POST", "/drover/access/password", "self.password",
+      [this](Request request, const auto& body) { return reset(request, body); });
+  routes.addClusterWide<api::PasswordChange>(
+      {"POST", "/drover/access/password", "self.password", catalog::Target::none,
        "Changes the caller's password, and revokes the caller's credentials.", maxPasswordBody},
-      [this](Request request) { return withRetryAfter(request, change(request)); });
+      [this](Request request, const auto& body) { return change(request, body); });
 }
 
 base::Task<std::string> Passwords::hash(const char* field, std::string password,
@@ -85,27 +71,27 @@ base::Task<std::optional<auth::User>> Passwords::verify(std::string name, std::s
   co_return isRight ? std::optional(*user) : std::nullopt;
 }
 
-base::Task<std::string> Passwords::createUser(const catalog::ApiRequest& request) {
-  const auth::RequestBody body(request.body, {"Name", "Admin", "Password"});
-  auth::User user{.id = "", .name = body.text("Name")};
-  const bool isAdmin = body.flag("Admin").value_or(false);
+base::Task<api::LocalUser> Passwords::createUser(const catalog::ApiRequest& request,
+                                                 const api::NewUser& body) {
+  auth::User user{.id = "", .name = body.name};
   checkNewUserName(site_.directory(), user.name);
   request.extras.audited["Subject"] = "user:" + user.name;
-  if (isAdmin) request.extras.audited["Role"] = "admin";
-  if (!body.value("Password").IsNull())
-    user.passwordHash = co_await hash("Password", body.text("Password"), request.client);
-  std::function<base::Task<>()> work = [&] { return addUser(user, isAdmin, request); };
+  if (body.isAdmin) request.extras.audited["Role"] = "admin";
+  if (body.password) user.passwordHash = co_await hash("Password", *body.password, request.client);
+  std::function<base::Task<>()> work = [&] { return addUser(user, body.isAdmin, request); };
   co_await site_.addRights("create user " + user.name, std::move(work));
 
-  std::string link, warning;
+  api::LocalUser created = localUser(user);
   if (!site_.settings.localPasswords) {
-    warning = std::string(passwordsAreOff) + ", so the user needs a credential from an admin";
+    created.warning =
+        std::string(passwordsAreOff) + ", so the user needs a credential from an admin";
   } else if (user.passwordHash.empty() && site_.anyWebUrl().empty()) {
-    warning = "no node has the setting web_listen, so the user has no link to choose a password";
+    created.warning =
+        "no node has the setting web_listen, so the user has no link to choose a password";
   } else if (user.passwordHash.empty()) {
-    link = co_await invitations_.passwordLink(user, request);
+    created.link = co_await invitations_.passwordLink(user, request);
   }
-  co_return userResponse(user, link, {}, warning);
+  co_return created;
 }
 
 base::Task<> Passwords::addUser(auth::User& user, bool isAdmin,
@@ -120,8 +106,8 @@ base::Task<> Passwords::addUser(auth::User& user, bool isAdmin,
   co_await site_.createBinding(std::move(binding));
 }
 
-base::Task<std::string> Passwords::reset(const catalog::ApiRequest& request) {
-  const auth::RequestBody body(request.body, {"Password"});
+base::Task<api::LocalUser> Passwords::reset(const catalog::ApiRequest& request,
+                                            const api::NewPassword& body) {
   requirePasswords(site_);
   const auth::User* found = site_.directory().findUser(request.object);
   if (!found) throw base::ApiError(404, "no such user: " + request.object);
@@ -130,9 +116,9 @@ base::Task<std::string> Passwords::reset(const catalog::ApiRequest& request) {
   auth::User user = *found;
   request.extras.audited["Subject"] = "user:" + user.name;
   const bool isDisabled = site_.directory().isDisabled(user);
-  std::string newHash, link;
-  if (!body.value("Password").IsNull()) {
-    newHash = co_await hash("Password", body.text("Password"), request.client);
+  std::string newHash;
+  if (body.password) {
+    newHash = co_await hash("Password", *body.password, request.client);
   } else if (isDisabled) {
     throw base::ApiError(409, "user " + user.name + " is disabled and cannot use a link; give a " +
                                   "password, or enable the user first");
@@ -140,7 +126,7 @@ base::Task<std::string> Passwords::reset(const catalog::ApiRequest& request) {
     site_.webUrl();  // throws before the password is gone
   }
 
-  std::vector<std::string> unreachable;
+  api::LocalUser response = localUser(user);
   if (isDisabled) {  // a new epoch would enable the user
     const auto change = [&](std::optional<auth::User>& stored) {
       if (stored) stored->passwordHash = newHash;
@@ -150,26 +136,26 @@ base::Task<std::string> Passwords::reset(const catalog::ApiRequest& request) {
                                 user.name);
   } else {
     const auto change = [&](auth::User& stored) { stored.passwordHash = newHash; };
-    unreachable = co_await renewEpoch(site_, user, change, request.principal);
+    response.unreachable = co_await renewEpoch(site_, user, change, request.principal);
   }
-  if (newHash.empty()) link = co_await invitations_.passwordLink(user, request);
-  co_return userResponse(user, link, unreachable, "");
+  if (newHash.empty()) response.link = co_await invitations_.passwordLink(user, request);
+  co_return response;
 }
 
-base::Task<std::string> Passwords::change(const catalog::ApiRequest& request) {
-  const auth::RequestBody body(request.body, {"Current", "New"});
+base::Task<api::Revocation> Passwords::change(const catalog::ApiRequest& request,
+                                              const api::PasswordChange& body) {
   const auth::User* caller = site_.directory().user(request.principal.user);
   if (!caller || caller->passwordHash.empty())
     throw base::ApiError(400,
                          "this credential does not belong to a user with a local password; an "
                          "admin can set one with \"docker drover user reset\"");
-  std::optional<auth::User> user =
-      co_await verify(caller->name, body.text("Current"), request.client);
+  std::optional<auth::User> user = co_await verify(caller->name, body.current, request.client);
   if (!user) throw base::ApiError(403, "Current: the password is wrong");
-  const std::string newHash = co_await hash("New", body.text("New"), request.client);
+  const std::string newHash = co_await hash("New", body.next, request.client);
   const auto change = [&](auth::User& stored) { stored.passwordHash = newHash; };
-  const auto unreachable = co_await renewEpoch(site_, *user, change, request.principal);
-  co_return auth::revocationResponse(unreachable);
+  api::Revocation revocation;
+  revocation.unreachable = co_await renewEpoch(site_, *user, change, request.principal);
+  co_return revocation;
 }
 
 }  // namespace signin

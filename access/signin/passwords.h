@@ -11,10 +11,6 @@
 
 namespace signin {
 
-// Turns TooManyAttempts into a response with Retry-After.
-base::Task<std::string> withRetryAfter(const catalog::ApiRequest& request,
-                                       base::Task<std::string> response);
-
 class Passwords {
  public:
   // All must outlive it.
@@ -28,10 +24,13 @@ class Passwords {
                                                std::string client);
 
  private:
-  base::Task<std::string> createUser(const catalog::ApiRequest& request);
+  base::Task<api::LocalUser> createUser(const catalog::ApiRequest& request,
+                                        const api::NewUser& body);
   base::Task<> addUser(auth::User& user, bool isAdmin, const catalog::ApiRequest& request);
-  base::Task<std::string> reset(const catalog::ApiRequest& request);
-  base::Task<std::string> change(const catalog::ApiRequest& request);
+  base::Task<api::LocalUser> reset(const catalog::ApiRequest& request,
+                                   const api::NewPassword& body);
+  base::Task<api::Revocation> change(const catalog::ApiRequest& request,
+                                     const api::PasswordChange& body);
 
   auth::Site& site_;
   Program& program_;

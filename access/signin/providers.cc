@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "access/auth/request_body.h"
+#include "access/auth/routes.h"
 #include "access/signin/identity.h"
 #include "access/signin/oauth.h"
 #include "access/signin/provider_settings.h"
@@ -21,13 +21,12 @@ ProviderSettings storedSettings(const auth::Provider& provider) {
 }
 
 // Sets the type and the settings of a new or a stored provider.
-void configure(auth::Provider& provider, const auth::RequestBody& body) {
-  if (body.value("File").IsNull() == body.value("Settings").IsNull())
+void configure(auth::Provider& provider, const api::SignInProviderSpec& body) {
+  if (body.file.has_value() != body.settings.text.empty())
     throw base::ApiError(400, "give either File or Settings");
-  ProviderSettings settings = !body.value("File").IsNull()
-                                  ? readProviderFile(body.text("File"))
-                                  : readProviderSettings(body.value("Settings"));
-  for (const std::string& given : {body.text("Type"), std::string(settings["type"])}) {
+  ProviderSettings settings = body.file ? readProviderFile(*body.file)
+                                        : readProviderSettings(base::parseJson(body.settings.text));
+  for (const std::string& given : {body.type, std::string(settings["type"])}) {
     const std::string type = base::lowered(base::trimmed(given));
     if (provider.type.empty()) provider.type = type;
     if (!type.empty() && type != provider.type)
@@ -42,27 +41,22 @@ void configure(auth::Provider& provider, const auth::RequestBody& body) {
   provider.settings = json.endObject().text();
 }
 
-std::string testReport(const auth::Directory& directory, const auth::Provider& provider,
-                       const std::optional<Identity>& identity, std::string message) {
-  base::JsonWriter json;
-  json.object();
-  Admission plan;
-  if (identity) {
-    plan = planAdmission(directory, provider, *identity);
-    json.member("User", provider.name + "/" + plan.name).member("ID", identity->id);
-    if (plan.roles.empty()) message += "; no role binding matches the user or a group";
-  }
-  std::vector<std::string> groups;
-  for (size_t i = 0; identity && i < identity->groups.size(); i++)
-    groups.push_back(identity->groups[i].name);
-  std::ranges::sort(groups);
-  json.members("Groups", groups).list("Roles");
+api::ProviderTestResult testReport(const auth::Directory& directory, const auth::Provider& provider,
+                                   const std::optional<Identity>& identity, std::string message) {
+  api::ProviderTestResult report;
+  report.message = std::move(message);
+  if (!identity) return report;
+  const Admission plan = planAdmission(directory, provider, *identity);
+  report.user = provider.name + "/" + plan.name;
+  report.id = identity->id;
+  if (plan.roles.empty()) report.message += "; no role binding matches the user or a group";
+  for (const auth::Group& each : identity->groups) report.groups.push_back(each.name);
+  std::ranges::sort(report.groups);
   for (const auto& [id, role] : plan.roles) {
     const auth::Environment* environment = id.empty() ? nullptr : directory.environment(id);
-    json.object().member("Environment", environment ? environment->name : "");
-    json.member("Role", auth::nameOf(role)).endObject();
+    report.roles.push_back({environment ? environment->name : "", std::string(auth::nameOf(role))});
   }
-  return json.endList().member("Message", message).endObject().text();
+  return report;
 }
 
 }  // namespace
@@ -70,24 +64,30 @@ std::string testReport(const auth::Directory& directory, const auth::Provider& p
 Providers::Providers(auth::Site& site, Program& program) : site_(site), program_(program) {
   using Request = const catalog::ApiRequest&;
   catalog::ApiRoutes& routes = site.context.routes;
-  routes.addClusterWide(
-      {"GET", "/drover/access/providers", "provider.read", "Lists the sign-in providers."},
-      [this](Request) { return list(); });
-  routes.addClusterWide({"POST", "/drover/access/providers", "provider.create",
-                         "Adds a sign-in provider.", maxProviderBody, 201},
-                        [this](Request request) { return create(request); });
+  routes.addClusterWide({"GET", "/drover/access/providers", "provider.read", catalog::Target::none,
+                         "Lists the sign-in providers."},
+                        [this](Request) { return list(); });
+  routes.addClusterWide<api::SignInProviderSpec>(
+      {"POST", "/drover/access/providers", "provider.create", catalog::Target::none,
+       "Adds a sign-in provider.", maxProviderBody, 201},
+      [this](Request request, const auto& body) { return create(request, body); });
   routes.addClusterWide({"GET", "/drover/access/providers/{id}", "provider.read",
-                         "Shows a sign-in provider without its secrets."},
+                         catalog::Target::none, "Shows a sign-in provider without its secrets."},
                         [this](Request request) { return describe(find(request.object)); });
-  routes.addClusterWide({"POST", "/drover/access/providers/{id}/update", "provider.update",
-                         "Replaces a provider's settings.", maxProviderBody},
-                        [this](Request request) { return update(request); });
-  routes.addClusterWide({"POST", "/drover/access/providers/{id}/test", "provider.test",
-                         "Contacts a provider, and shows a user's groups and roles.", 4096},
-                        [this](Request request) { return test(request); });
-  routes.addClusterWide({"DELETE", "/drover/access/providers/{id}", "provider.remove",
-                         "Removes a provider with its users and their credentials."},
-                        [this](Request request) { return remove(request); });
+  routes.addClusterWide<api::SignInProviderSpec>(
+      {"POST", "/drover/access/providers/{id}/update?version:integer", "provider.update",
+       catalog::Target::none, "Replaces a provider's settings.", maxProviderBody},
+      [this](Request request, const auto& body) { return update(request, body); });
+  routes.addClusterWide<api::ProviderTest>(
+      {"POST", "/drover/access/providers/{id}/test", "provider.test", catalog::Target::none,
+       "Contacts a provider, and shows a user's groups and roles.", 4096},
+      [this](Request request, const auto& body) { return test(request, body.user); });
+  routes.addClusterWide(
+      {"DELETE", "/drover/access/providers/{id}", "provider.remove", catalog::Target::none,
+       "Removes a provider with its users and their credentials."},
+      [this](Request request) {
+        return auth::revokeFor(site_, request, find(request.object).id, 0);
+      });
 }
 
 auth::Provider Providers::find(const std::string& reference) const {
@@ -111,34 +111,33 @@ bool Providers::isReferredTo(const std::string& id) const {
          std::ranges::any_of(directory.bindings(), isPinned);
 }
 
-std::string Providers::describe(const auth::Provider& provider) const {
+api::SignInProvider Providers::describe(const auth::Provider& provider) const {
   ProviderSettings settings = storedSettings(provider);
   std::erase_if(settings, [](const auto& each) { return isSecret(each.first); });
   std::string callback = provider.type == "ldap" ? "" : site_.anyWebUrl();
   if (!callback.empty()) callback += callbackPath;
-  base::JsonWriter json;
-  json.object().member("ID", provider.id).member("Name", provider.name);
-  json.member("Version", versionOf(provider.id)).member("Type", provider.type);
-  json.members("Settings", settings).member("CallbackURL", callback);
-  json.member("CreatedAt", base::timeText(provider.created));
-  return json.endObject().text();
+  return {.id = provider.id,
+          .name = provider.name,
+          .type = provider.type,
+          .callbackUrl = callback,
+          .createdAt = base::timeText(provider.created),
+          .version = versionOf(provider.id),
+          .settings = {settings.begin(), settings.end()}};
 }
 
-std::string Providers::list() const {
-  std::map<std::string, std::string> byName;
+std::vector<api::SignInProvider> Providers::list() const {
+  std::vector<api::SignInProvider> all;
   for (const auto& [id, each] : site_.directory().providers()) {
-    if (!site_.directory().isRevoked(id)) byName.emplace(each.name, describe(each));
+    if (!site_.directory().isRevoked(id)) all.push_back(describe(each));
   }
-  base::JsonWriter json;
-  json.list();
-  for (const auto& [name, text] : byName) json.raw(text);
-  return json.endList().text();
+  std::ranges::sort(all, {}, &api::SignInProvider::name);
+  return all;
 }
 
-base::Task<std::string> Providers::create(const catalog::ApiRequest& request) {
-  const auth::RequestBody body(request.body, {"Name", "Type", "Settings", "File"});
+base::Task<api::SignInProvider> Providers::create(const catalog::ApiRequest& request,
+                                                  const api::SignInProviderSpec& body) {
   auth::Provider provider{
-      .id = catalog::randomId(), .name = body.text("Name"), .created = base::unixTime()};
+      .id = catalog::randomId(), .name = body.name, .created = base::unixTime()};
   if (!auth::isName(provider.name)) throw base::ApiError(400, std::string(auth::nameRule));
   if (provider.name == "local") throw base::ApiError(400, "the name local is reserved");
   request.extras.audited["Name"] = provider.name;
@@ -154,10 +153,10 @@ base::Task<> Providers::add(const auth::Provider& provider) {
   co_await site_.store.create(auth::providerKind, provider.id, provider);
 }
 
-base::Task<std::string> Providers::update(const catalog::ApiRequest& request) {
-  const auth::RequestBody body(request.body, {"Name", "Type", "Settings", "File"});
+base::Task<api::SignInProvider> Providers::update(const catalog::ApiRequest& request,
+                                                  const api::SignInProviderSpec& body) {
   const auth::Provider provider = find(request.object);
-  if (!body.text("Name").empty() && body.text("Name") != provider.name)
+  if (!body.name.empty() && body.name != provider.name)
     throw base::ApiError(400, "Name: a provider cannot be renamed");
   const std::optional<int64_t> version = request.query.number("version");
   if (!version) throw base::ApiError(400, "version: must be a number");
@@ -179,15 +178,9 @@ base::Task<std::string> Providers::update(const catalog::ApiRequest& request) {
   co_return describe(find(provider.id));
 }
 
-base::Task<std::string> Providers::remove(const catalog::ApiRequest& request) {
-  std::string id = find(request.object).id;
-  const auto unreachable = co_await site_.revoke(std::move(id), request.principal, 0);
-  co_return auth::revocationResponse(unreachable);
-}
-
-base::Task<std::string> Providers::test(const catalog::ApiRequest& request) {
+base::Task<api::ProviderTestResult> Providers::test(const catalog::ApiRequest& request,
+                                                    std::string name) {
   const auth::Provider provider = find(request.object);
-  const std::string name = auth::RequestBody(request.body, {"User"}).text("User");
   const bool isLdap = provider.type == "ldap";
   Call call{isLdap ? "ldap.lookup" : "oidc.discover", request.client, {{"User", name}}, provider};
   rapidjson::Document response;

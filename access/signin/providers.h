@@ -17,15 +17,16 @@ class Providers {
  private:
   auth::Provider find(const std::string& reference) const;
   uint64_t versionOf(const std::string& id) const;
-  std::string describe(const auth::Provider& provider) const;
+  api::SignInProvider describe(const auth::Provider& provider) const;
   bool isReferredTo(const std::string& id) const;
 
-  std::string list() const;
-  base::Task<std::string> create(const catalog::ApiRequest& request);
+  std::vector<api::SignInProvider> list() const;
+  base::Task<api::SignInProvider> create(const catalog::ApiRequest& request,
+                                         const api::SignInProviderSpec& body);
   base::Task<> add(const auth::Provider& provider);
-  base::Task<std::string> update(const catalog::ApiRequest& request);
-  base::Task<std::string> remove(const catalog::ApiRequest& request);
-  base::Task<std::string> test(const catalog::ApiRequest& request);
+  base::Task<api::SignInProvider> update(const catalog::ApiRequest& request,
+                                         const api::SignInProviderSpec& body);
+  base::Task<api::ProviderTestResult> test(const catalog::ApiRequest& request, std::string name);
 
   auth::Site& site_;
   Program& program_;

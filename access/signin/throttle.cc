@@ -18,8 +18,8 @@ int64_t wholeSeconds(base::milliseconds wait) {
 }  // namespace
 
 TooManyAttempts::TooManyAttempts(const std::string& cause, base::milliseconds wait)
-    : ApiError(429, cause + "; try again in " + std::to_string(wholeSeconds(wait)) + " s"),
-      seconds(wholeSeconds(wait)) {}
+    : TooManyRequests(cause + "; try again in " + std::to_string(wholeSeconds(wait)) + " s",
+                      wholeSeconds(wait)) {}
 
 void FailureCounts::update(Count& count, uint64_t newFailures, base::Time now) const {
   const int64_t periods = (now - count.forgivenUntil) / longest_;

@@ -13,10 +13,9 @@
 
 namespace signin {
 
-class TooManyAttempts : public base::ApiError {
+class TooManyAttempts : public base::TooManyRequests {
  public:
   TooManyAttempts(const std::string& cause, base::milliseconds wait);
-  int64_t seconds;  // for Retry-After
 };
 
 // Counts failures by key. Beyond the free ones, the delay doubles from one second up to `longest`.

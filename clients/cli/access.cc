@@ -4,6 +4,7 @@
 #include <ostream>
 
 #include "base/duration.h"
+#include "clients/api/access.h"
 
 namespace cli {
 
@@ -32,14 +33,14 @@ void useEnvironment(Context& context) {
 std::string chosenEnvironment(Context& context) {
   useEnvironment(context);
   if (context.has("env")) return context.value("env");
-  return textOf(context.client.get(accessPath("whoami")), "Environment");
+  return context.client.get<api::Identity>(accessPath("whoami")).environment;
 }
 
-rapidjson::Document listInEnvironment(Context& context, const std::string& kind) {
+std::string listPath(Context& context, const std::string& kind) {
   useEnvironment(context);
   const std::string query =
       context.has("env") ? "?environment=" + escaped(context.value("env")) : "";
-  return context.client.get(accessPath(kind) + query);
+  return accessPath(kind) + query;
 }
 
 std::string requiredOption(const Context& context, const std::string& name) {
@@ -49,49 +50,21 @@ std::string requiredOption(const Context& context, const std::string& name) {
   return value;
 }
 
-std::optional<std::string> idStartingWith(const Json& list, const std::string& prefix) {
-  std::optional<std::string> found;
-  for (const Json& each : base::elements(list)) {
-    if (prefix.empty() || !base::text(each, "ID").starts_with(prefix)) continue;
-    if (found) throw std::runtime_error(prefix + " is ambiguous; use more of the ID");
-    found = textOf(each, "ID");
-  }
-  return found;
+std::string dateText(const std::optional<std::string>& time) {
+  const std::optional<int64_t> seconds = base::parseTime(time.value_or(""), 0);
+  return seconds && *seconds > 0 ? dateOf(static_cast<uint64_t>(*seconds)) : "";
 }
 
-std::function<std::string(const Json&)> dateField(const char* name) {
-  return [name](const Json& item) {
-    const std::optional<int64_t> time = base::parseTime(textOf(item, name), 0);
-    return time && *time > 0 ? dateOf(static_cast<uint64_t>(*time)) : "";
-  };
+std::string rolesText(const std::vector<api::RoleInEnvironment>& roles) {
+  Words all;
+  all.reserve(roles.size());
+  for (const auto& [environment, role] : roles)
+    all.push_back((environment.empty() ? "" : environment + '=').append(role));
+  return joined(all);
 }
 
-std::function<std::string(const Json&)> yesNoField(const char* name) {
-  return [name](const Json& item) { return base::isTrue(item, name) ? "yes" : "no"; };
-}
-
-std::string rolesText(const Json& user) {
-  if (base::isTrue(user, "Admin")) return "admin";
-  Words roles;
-  for (const Json& each : base::elements(user, "Roles")) {
-    const std::string environment = textOf(each, "Environment");
-    roles.push_back((environment.empty() ? "" : environment + '=').append(textOf(each, "Role")));
-  }
-  return joined(roles);
-}
-
-void printDetails(Context& context, const Json& item, const std::vector<Column>& columns) {
-  if (printedAsJson(context, item)) return;
-  Rows rows;
-  for (const Column& each : columns) {
-    const std::string text = printable(each.text(item));
-    if (!text.empty()) rows.push_back({each.header + ":", text});
-  }
-  context.out << aligned(rows);
-}
-
-int reportUnreachable(Context& context, const Json& response) {
-  const std::string nodes = printable(textOf(response, "Unreachable"));
+int reportUnreachable(Context& context, const api::Revocation& response) {
+  const std::string nodes = printable(cellText(response.unreachable));
   if (nodes.empty()) return exitSuccess;
   context.err << "The change is stored, but these nodes are unreachable: " << nodes
               << ". They allow the old access until they reconnect, or until you repeat the "
@@ -103,9 +76,9 @@ int revokeEach(Context& context, const std::function<Request(const std::string&)
   int status = exitSuccess;
   for (const std::string& each : context.operands) {
     try {
-      const Response response = context.client.call(requestFor(each));
+      const auto response = context.client.call<api::Revocation>(requestFor(each));
       context.out << each << "\n";
-      status = std::max(status, reportUnreachable(context, base::parseJson(response.body)));
+      status = std::max(status, reportUnreachable(context, response));
     } catch (const ApiError& error) {
       context.err << printable(error.what()) << "\n";
       status = exitFailure;

@@ -4,6 +4,7 @@
 
 #include <string>
 
+#include "clients/api/access.h"
 #include "clients/cli/output.h"
 
 namespace cli {
@@ -20,25 +21,36 @@ std::string accessPath(const std::string& kind, const std::string& name);
 void useEnvironment(Context& context);
 // The same, and returns the name of the environment that requests go to.
 std::string chosenEnvironment(Context& context);
-// Returns the objects in the environment of --env, or else all that the caller may see.
-rapidjson::Document listInEnvironment(Context& context, const std::string& kind);
+// Returns the path that lists the objects in the environment of --env, or else all that the caller
+// may see.
+std::string listPath(Context& context, const std::string& kind);
 
 // Returns the value of an option. Throws UsageError if it is missing.
 std::string requiredOption(const Context& context, const std::string& name);
 // Returns the ID that starts with `prefix`, because tables show only the start of an ID. Returns
 // nothing if there is none, and throws if there are several.
-std::optional<std::string> idStartingWith(const Json& list, const std::string& prefix);
+template <class T>
+std::optional<std::string> idStartingWith(const std::vector<T>& list, const std::string& prefix) {
+  std::optional<std::string> found;
+  for (const T& each : list) {
+    if (prefix.empty() || !each.id.starts_with(prefix)) continue;
+    if (found) throw std::runtime_error(prefix + " is ambiguous; use more of the ID");
+    found = each.id;
+  }
+  return found;
+}
 
-// Return functions for Column::text.
-std::function<std::string(const Json&)> dateField(const char* name);
-std::function<std::string(const Json&)> yesNoField(const char* name);
-// Returns "admin", or a user's roles as "dev=owner, prod=viewer".
-std::string rolesText(const Json& user);
-// Prints one object: a line for each column that is not empty, or JSON with --format json.
-void printDetails(Context& context, const Json& item, const std::vector<Column>& columns);
+// Returns a time in RFC 3339 as a date, or an empty string.
+std::string dateText(const std::optional<std::string>& time);
+// Returns a function for a Column that shows this member likewise.
+auto dateField(auto member) {
+  return [member](const auto& item) { return dateText(item.*member); };
+}
+// Returns roles as "dev=owner, prod=viewer".
+std::string rolesText(const std::vector<api::RoleInEnvironment>& roles);
 
 // Names the nodes that a revocation did not reach, and returns the exit status.
-int reportUnreachable(Context& context, const Json& response);
+int reportUnreachable(Context& context, const api::Revocation& response);
 // Sends the request for each operand, and prints the operand. As in Docker, a failure is reported
 // and does not stop the others. Returns the exit status.
 int revokeEach(Context& context, const std::function<Request(const std::string&)>& requestFor);

@@ -5,6 +5,7 @@
 
 #include "base/duration.h"
 #include "base/wall_clock.h"
+#include "clients/api/alerts.h"
 #include "clients/cli/output.h"
 #include "clients/cli/process.h"
 
@@ -25,49 +26,47 @@ int deleteEachUnder(Context& context, const std::string& route) {
 }
 
 int listAlerts(Context& context) {
-  const rapidjson::Document report = context.client.get("/drover/alerts");
-  const std::span<const Json> all = base::elements(report, "Alerts");
-  const auto firing = static_cast<size_t>(std::ranges::count_if(
-      all, [](const Json& each) { return textOf(each, "State") == "firing"; }));
-  auto state = [](const Json& each) {
-    return textOf(each, "State") + (base::isTrue(each, "Silenced") ? " (silenced)" : "");
+  const auto report = context.client.get<api::AlertList>("/drover/alerts");
+  std::vector<Item<api::Alert>> shown = report.items(report.alerts);
+  if (!context.has("all"))
+    std::erase_if(shown, [](const auto& each) { return each.value->state != "firing"; });
+  auto state = [](const api::Alert& each) {
+    return each.state + (each.isSilenced ? " (silenced)" : "");
   };
-  auto since = [](const Json& each) {
-    return base::ageOf(base::unixTime() - static_cast<int64_t>(base::number(each, "Since"))) +
-           " ago";
+  auto since = [](const api::Alert& each) {
+    return base::ageOf(base::unixTime() - each.since) + " ago";
   };
-  printList(context, context.has("all") ? all : all.first(firing),
-            {{"ID", field("ID")},
-             {"RULE", field("Rule")},
-             {"OBJECT", field("Object")},
-             {"NODE", field("Node")},
+  printList(context, shown,
+            {{"ID", &api::Alert::id},
+             {"RULE", &api::Alert::rule},
+             {"OBJECT", &api::Alert::object},
+             {"NODE", &api::Alert::node},
              {"STATE", state},
              {"SINCE", since},
-             {"MESSAGE", field("Message"), 100}});
-  const Words unreachable = base::texts(report, "Unreachable");
-  if (unreachable.empty()) return exitSuccess;
+             {"MESSAGE", &api::Alert::message, 100}});
+  if (report.unreachable.empty()) return exitSuccess;
   printWarnings(context,
                 {"the other alerts of these nodes are suppressed, because they are down: " +
-                 joined(unreachable)});
+                 joined(report.unreachable)});
   return exitPartial;
 }
 
 int addSilence(Context& context) {
-  base::JsonWriter json;
-  json.object().member("Rule", context.operands[0]).member("For", context.value("for", "1h"));
-  if (context.operands.size() > 1) json.member("Object", context.operands[1]);
-  const rapidjson::Document added = context.client.post(silencesRoute, json.endObject().text());
-  if (!printedAsJson(context, added)) context.out << textOf(added, "ID") << "\n";
+  const api::NewSilence asked{context.operands[0],
+                              context.operands.size() > 1 ? context.operands[1] : "",
+                              context.value("for", "1h")};
+  const auto added = context.client.post<api::Silence>(silencesRoute, base::encodeRequest(asked));
+  if (!printedAsJson(context, added.sent)) context.out << added.id << "\n";
   return exitSuccess;
 }
 
 int listSilences(Context& context) {
-  const rapidjson::Document all = context.client.get(silencesRoute);
-  printList(context, base::elements(all),
-            {{"ID", field("ID")},
-             {"RULE", field("Rule")},
-             {"OBJECT", field("Object")},
-             {"UNTIL", [](const Json& each) { return dateOf(base::number(each, "Until")); }}});
+  const auto all = context.client.get<std::vector<api::Silence>>(silencesRoute);
+  printList(context, all.items(),
+            {{"ID", &api::Silence::id},
+             {"RULE", &api::Silence::rule},
+             {"OBJECT", &api::Silence::object},
+             {"UNTIL", [](const api::Silence& each) { return dateOf(each.until); }}});
   return exitSuccess;
 }
 
@@ -76,47 +75,42 @@ int removeSilences(Context& context) {
 }
 
 int listAlertRules(Context& context) {
-  const rapidjson::Document all = context.client.get(alertRulesRoute);
-  auto threshold = [](const Json& each) {
-    const std::string metric = textOf(each, "Metric");
-    return metric.empty() ? "" : metric + " > " + textOf(each, "Above") + "%";
+  const auto all = context.client.get<std::vector<api::AlertRule>>(alertRulesRoute);
+  auto threshold = [](const api::AlertRule& each) {
+    return each.metric.empty() ? "" : each.metric + " > " + cellText(each.above) + "%";
   };
-  printList(
-      context, base::elements(all),
-      {{"NAME", field("Name")},
-       {"ENABLED", [](const Json& each) { return base::isTrue(each, "Enabled") ? "yes" : "no"; }},
-       {"THRESHOLD", threshold},
-       {"FOR", field("For")},
-       {"FILTER", field("Filter")},
-       {"DESCRIPTION", field("Description"), 80}});
+  printList(context, all.items(),
+            {{"NAME", &api::AlertRule::name},
+             {"ENABLED", &api::AlertRule::isEnabled},
+             {"THRESHOLD", threshold},
+             {"FOR", &api::AlertRule::duration},
+             {"FILTER", &api::AlertRule::filter},
+             {"DESCRIPTION", &api::AlertRule::description, 80}});
   return exitSuccess;
 }
 
-int changeAlertRules(Context& context, const std::string& change) {
+int changeAlertRules(Context& context, const api::AlertRuleChange& change) {
   for (const std::string& each : context.operands) {
-    context.client.post(alertRulesRoute + ("/" + escaped(each)), change);
+    context.client.post(alertRulesRoute + ("/" + escaped(each)), base::encodeRequest(change));
     context.out << each << "\n";
   }
   return exitSuccess;
 }
 
 int setAlertRule(Context& context) {
-  base::JsonWriter json;
-  json.object();
-  for (const auto& [option, member] :
-       {std::pair{"metric", "Metric"}, {"for", "For"}, {"filter", "Filter"}}) {
-    if (context.has(option)) json.member(member, context.value(option));
-  }
-  if (context.has("above")) json.member("Above", numberOption(context, "above", 0));
-  return changeAlertRules(context, json.endObject().text());
+  api::AlertRuleChange change;
+  change.metric = givenText(context, "metric");
+  change.duration = givenText(context, "for");
+  change.filter = givenText(context, "filter");
+  change.above = givenNumber(context, "above");
+  return changeAlertRules(context, change);
 }
 
-int enableAlertRules(Context& context) {
-  return changeAlertRules(context, R"({"Enabled":true})");
-}
-
-int disableAlertRules(Context& context) {
-  return changeAlertRules(context, R"({"Enabled":false})");
+template <bool isEnabled>
+int setRulesEnabled(Context& context) {
+  api::AlertRuleChange change;
+  change.isEnabled = isEnabled;
+  return changeAlertRules(context, change);
 }
 
 int removeAlertRules(Context& context) {
@@ -127,23 +121,25 @@ int addNotificationTarget(Context& context) {
   if (!context.has("url-file")) throw UsageError("--url-file is required");
   std::string url = readTextInput(context.value("url-file"), maxUrlFile);
   url.erase(url.find_last_not_of(" \t\r\n") + 1);
-  base::JsonWriter json;
-  json.object().member("Name", context.operands[0]).member("URL", url);
-  json.member("Format", context.value("type")).members("Events", context.values("event"));
-  json.member("From", context.value("from")).members("To", context.values("to"));
-  context.client.post(notificationsRoute, json.endObject().text());
+  const api::NewNotificationTarget target{.name = context.operands[0],
+                                          .url = url,
+                                          .format = context.value("type"),
+                                          .from = context.value("from"),
+                                          .events = context.values("event"),
+                                          .to = context.values("to")};
+  context.client.post(notificationsRoute, base::encodeRequest(target));
   context.out << context.operands[0] << "\n";
   return exitSuccess;
 }
 
 int listNotificationTargets(Context& context) {
-  const rapidjson::Document all = context.client.get(notificationsRoute);
-  printList(context, base::elements(all),
-            {{"NAME", field("Name")},
-             {"URL", field("URL")},
-             {"TYPE", field("Format")},
-             {"EVENTS", field("Events")},
-             {"TO", field("To")}});
+  const auto all = context.client.get<std::vector<api::NotificationTarget>>(notificationsRoute);
+  printList(context, all.items(),
+            {{"NAME", &api::NotificationTarget::name},
+             {"URL", &api::NotificationTarget::url},
+             {"TYPE", &api::NotificationTarget::format},
+             {"EVENTS", &api::NotificationTarget::events},
+             {"TO", &api::NotificationTarget::to}});
   return exitSuccess;
 }
 
@@ -181,12 +177,12 @@ Commands alertCommands() {
             {"--for", "DURATION", "How long the condition must last before the alert fires"},
             {"--metric", "METRIC", "cpu, memory or disk"}},
            setAlertRule},
-          {"alert rule enable", "RULE...", "Enable rules", {}, enableAlertRules},
+          {"alert rule enable", "RULE...", "Enable rules", {}, setRulesEnabled<true>},
           {"alert rule disable",
            "RULE...",
            "Disable rules, and resolve their alerts",
            {},
-           disableAlertRules},
+           setRulesEnabled<false>},
           {"alert rule rm",
            "RULE...",
            "Remove custom rules, or reset built-in ones",

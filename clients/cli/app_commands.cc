@@ -4,6 +4,8 @@
 
 #include <ostream>
 
+#include "clients/api/catalogs.h"
+#include "clients/api/stacks.h"
 #include "clients/cli/deployment.h"
 #include "clients/cli/process.h"
 #include "clients/cli/questions.h"
@@ -22,65 +24,62 @@ Answers answersInOptions(const Context& context) {
   return answers;
 }
 
-// Returns a null value if there is no such stack.
-rapidjson::Document findAppStack(Client& client, const std::string& stack) {
+std::optional<api::Stack> findAppStack(Client& client, const std::string& stack) {
   try {
-    return client.get(stackPath(stack));
+    return client.get<api::Stack>(stackPath(stack));
   } catch (const ApiError& error) {
     if (error.status != 404) throw;
     return {};
   }
 }
 
-// Returns the stack, which has the member Template.
-rapidjson::Document getInstalledApp(Client& client, const std::string& stack) {
-  rapidjson::Document found = client.get(stackPath(stack));
-  if (!base::child(found, "Template").IsObject())
+api::InstalledTemplate getInstalledApp(Client& client, const std::string& stack) {
+  const auto found = client.get<api::Stack>(stackPath(stack));
+  if (!found.origin)
     throw std::runtime_error("stack " + stack + " was not installed from a template");
-  return found;
+  return *found.origin;
 }
 
 Answers storedAnswers(Client& client, const std::string& stack) {
-  return base::textMap(client.get(stackPath(stack) + "/files"), "Variables");
+  return client.get<api::StackFiles>(stackPath(stack) + "/files").variables;
 }
 
 // Sends only the answers that the user gave, so that the server keeps or generates the others.
 // `previous` is empty for a new stack.
-int deployTemplate(Context& context, const std::string& stack, const Json& chosen, Answers answers,
-                   const std::optional<Answers>& previous) {
-  if (const std::string error = textOf(chosen, "Error"); !error.empty())
-    throw std::runtime_error("template " + textOf(chosen, "Catalog") + "/" +
-                             textOf(chosen, "Name") + " cannot be installed: " + error);
+int deployTemplate(Context& context, const std::string& stack, const api::Template& chosen,
+                   Answers answers, const std::optional<Answers>& previous) {
+  if (!chosen.error.empty())
+    throw std::runtime_error("template " + chosen.catalog + "/" + chosen.name +
+                             " cannot be installed: " + chosen.error);
   const bool prompts =
       ::isatty(STDIN_FILENO) && !context.has("no-prompt") && !context.has("answers");
-  for (const Json& question : base::elements(chosen, "Questions")) {
-    const std::string variable = textOf(question, "Variable");
+  for (const api::Question& question : chosen.questions) {
+    const std::string& variable = question.variable;
     if (answers.contains(variable)) continue;
     std::optional<std::string> before;
     if (previous && previous->contains(variable)) before = previous->at(variable);
     const bool isNew = previous && !before;
     if (prompts) {
       if (auto answer = askQuestion(context, question, before, isNew)) answers[variable] = *answer;
-    } else if (isNew && !base::isTrue(question, "Generated")) {
+    } else if (isNew && !question.isGenerated) {
       context.err << "New question " << printable(variable) << "; you can answer it with --set\n";
     }
   }
 
-  base::JsonWriter json;
-  json.object().object("Template");
-  for (const char* each : {"Catalog", "Name", "Version"}) json.member(each, textOf(chosen, each));
-  json.endObject().members("Variables", answers).endObject();
-  return deploy(context, stack, json.text());
+  api::Deploy source;
+  source.origin = {chosen.catalog, chosen.name, chosen.version};
+  for (const auto& [name, answer] : answers) source.variables[name].text = base::encodeJson(answer);
+  return deploy(context, stack, std::move(source));
 }
 
 int installApp(Context& context) {
   const std::string& stack = context.operands[1];
   Answers answers = answersInOptions(context);
-  const rapidjson::Document chosen = getTemplate(context.client, context.operands[0]);
-  const rapidjson::Document existing = findAppStack(context.client, stack);
+  const api::Template chosen = getTemplate(context.client, context.operands[0]);
+  const std::optional<api::Stack> existing = findAppStack(context.client, stack);
   std::optional<Answers> previous;
-  if (existing.IsObject()) {
-    if (textOf(existing, "State") != "removed")
+  if (existing) {
+    if (existing->state != "removed")
       throw std::runtime_error("stack " + stack +
                                R"( already exists; choose another name, or change an application )"
                                R"(with "docker drover app upgrade")");
@@ -92,14 +91,12 @@ int installApp(Context& context) {
 int upgradeApp(Context& context) {
   const std::string& stack = context.operands[0];
   Answers answers = answersInOptions(context);
-  const rapidjson::Document app = getInstalledApp(context.client, stack);
-  const Json& installed = base::child(app, "Template");
-  const rapidjson::Document chosen =
-      getTemplate(context.client, textOf(installed, "Catalog"), textOf(installed, "Name"),
-                  context.value("version"));
-  if (textOf(installed, "Version") != textOf(chosen, "Version"))
-    context.err << printable("Changing " + stack + " from version " + textOf(installed, "Version") +
-                             " to " + textOf(chosen, "Version"))
+  const api::InstalledTemplate installed = getInstalledApp(context.client, stack);
+  const api::Template chosen =
+      getTemplate(context.client, installed.catalog, installed.name, context.value("version"));
+  if (installed.version != chosen.version)
+    context.err << printable("Changing " + stack + " from version " + installed.version + " to " +
+                             chosen.version)
                 << "\n";
   return deployTemplate(context, stack, chosen, std::move(answers),
                         storedAnswers(context.client, stack));
@@ -108,9 +105,9 @@ int upgradeApp(Context& context) {
 int printAppAnswers(Context& context) {
   const std::string& stack = context.operands[0];
   getInstalledApp(context.client, stack);
-  const rapidjson::Document files = context.client.get(stackPath(stack) + "/files");
-  if (!printedAsJson(context, base::child(files, "Variables")))
-    context.out << formatAnswersFile(base::textMap(files, "Variables"));
+  const auto files = context.client.get<api::StackFiles>(stackPath(stack) + "/files");
+  if (!printedAsJson(context, files.sentAs(files.variables)))
+    context.out << formatAnswersFile(files.variables);
   return exitSuccess;
 }
 

@@ -4,6 +4,7 @@
 #include <ostream>
 #include <set>
 
+#include "clients/api/access.h"
 #include "clients/cli/access.h"
 #include "clients/cli/audit_table.h"
 #include "clients/cli/output.h"
@@ -75,7 +76,7 @@ int showAudit(Context& context) {
   if (context.has("follow") && context.has("until"))
     throw UsageError("--follow cannot be combined with --until");
   // An admin can also name an environment that no longer exists.
-  if (context.has("env") && !base::isTrue(context.client.get("/drover/access/whoami"), "Admin"))
+  if (context.has("env") && !context.client.get<api::Identity>(accessPath("whoami")).isAdmin)
     useEnvironment(context);
   AuditReader reader(context);
   AuditTable table(!context.has("no-trunc"));
@@ -94,21 +95,21 @@ int showAudit(Context& context) {
 }
 
 int verifyAudit(Context& context) {
-  const rapidjson::Document report = context.client.get("/drover/audit/verify");
-  if (!printedAsJson(context, report)) {
+  const auto report = context.client.get<api::AuditVerification>("/drover/audit/verify");
+  if (!printedAsJson(context, report.sent)) {
     Rows rows{{"NODE", "ENTRIES", "STATUS"}};
-    for (const Json& node : base::elements(report, "Nodes")) {
-      Words problems = base::texts(node, "Problems");
+    for (const api::AuditChain& node : report.nodes) {
+      Words problems = node.problems;
       if (problems.empty())
-        problems.emplace_back(base::isZero(node, "Entries") ? "the log is not enabled" : "ok");
+        problems.emplace_back(node.entries == 0 ? "the log is not enabled" : "ok");
       for (const std::string& each : problems)
-        rows.push_back({printable(textOf(node, "Node")), textOf(node, "Entries"), printable(each)});
+        rows.push_back({printable(node.node), cellText(node.entries), printable(each)});
     }
-    for (const std::string& each : base::texts(report, "Unreachable"))
+    for (const std::string& each : report.unreachable)
       rows.push_back({printable(each), "", "not verified: the node did not respond"});
     context.out << aligned(rows);
   }
-  return base::isTrue(report, "OK") ? exitSuccess : exitFailure;
+  return report.isOk ? exitSuccess : exitFailure;
 }
 
 }  // namespace

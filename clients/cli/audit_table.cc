@@ -3,36 +3,38 @@
 #include <algorithm>
 #include <map>
 
+#include "clients/api/access.h"
 #include "clients/cli/output.h"
 
 namespace cli {
 namespace {
 
-std::string auditResult(const Json& entry) {
-  const std::string decision = textOf(entry, "Decision"), status = textOf(entry, "Status");
-  std::string result = decision == "denied" ? "denied" : decision == "allowed" ? "started" : status;
-  if (base::member(entry, "Count")) result += " (" + textOf(entry, "Count") + " more)";
+std::string auditResult(const api::AuditEntry& entry) {
+  std::string result = entry.decision == "denied"    ? "denied"
+                       : entry.decision == "allowed" ? "started"
+                                                     : cellText(entry.status);
+  if (entry.count) result += " (" + cellText(entry.count) + " more)";
   return result;
 }
 
-std::string auditDetails(const Json& entry) {
+std::string auditDetails(const api::AuditEntry& entry) {
   Words parts;
-  if (base::member(entry, "Reason")) parts.push_back(textOf(entry, "Reason"));
-  for (const auto& [name, value] : base::textMap(entry, "Details")) {
+  if (entry.reason) parts.push_back(cellText(entry.reason));
+  for (const auto& [name, value] : entry.details.value_or(api::TextMap())) {
     if (name != "TargetID") parts.push_back(std::string(name).append("=").append(value));
   }
   return joined(parts, " ");
 }
 
-Words auditRow(const Json& entry) {
+Words auditRow(const api::AuditEntry& entry) {
   constexpr size_t seconds = 19;
-  const std::string action = textOf(entry, "Action");
-  return {textOf(entry, "Time").substr(0, seconds) + "Z",
-          textOf(entry, "Node"),
-          textOf(entry, "User"),
-          textOf(entry, "Environment"),
-          action.empty() ? textOf(entry, "Route") : action,
-          textOf(entry, "Target"),
+  const std::string action = cellText(entry.action);
+  return {entry.time.substr(0, seconds) + "Z",
+          entry.node,
+          cellText(entry.user),
+          cellText(entry.environment),
+          action.empty() ? cellText(entry.route) : action,
+          cellText(entry.target),
           auditResult(entry),
           auditDetails(entry)};
 }
@@ -42,10 +44,10 @@ Rows auditRows(std::string_view lines) {
   Rows rows;
   std::map<std::string, size_t> started;  // rows by request
   for (size_t end = lines.find('\n'); end != lines.npos; end = lines.find('\n')) {
-    const rapidjson::Document entry = base::parseJson(lines.substr(0, end));
+    const auto entry = base::decodeJson<api::AuditEntry>(base::parseJson(lines.substr(0, end)));
     lines.remove_prefix(end + 1);
     Words row = auditRow(entry);
-    const std::string request = textOf(entry, "Request");
+    const std::string request = cellText(entry.request);
     if (const auto start = started.extract(request)) {
       Words& earlier = rows[start.mapped()];
       for (size_t i = 1; i < row.size(); i++) {
@@ -53,7 +55,7 @@ Rows auditRows(std::string_view lines) {
       }
       continue;
     }
-    if (!request.empty() && textOf(entry, "Decision") == "allowed") started[request] = rows.size();
+    if (!request.empty() && entry.decision == "allowed") started[request] = rows.size();
     rows.push_back(std::move(row));
   }
   return rows;

@@ -2,6 +2,7 @@
 
 #include <ostream>
 
+#include "clients/api/storage.h"
 #include "clients/cli/jobs.h"
 
 namespace cli {
@@ -39,8 +40,7 @@ bool urlHasPassword(std::string_view url) {
   return at != url.npos && authority.find(':') < at;
 }
 
-// Writes the members that tell the daemon how to reach a target.
-void writeTargetAccess(const Context& context, const std::string& url, base::JsonWriter& json) {
+api::BackupLocation backupLocation(const Context& context, const std::string& url) {
   if (urlHasPassword(url))
     throw UsageError(
         "the URL must not contain a password; pass RESTIC_REST_USERNAME and RESTIC_REST_PASSWORD, "
@@ -48,27 +48,27 @@ void writeTargetAccess(const Context& context, const std::string& url, base::Jso
   const int stdinReaders = context.has("credentials-stdin") + (context.value("ca-cert") == "-") +
                            (context.value("key-file") == "-");
   if (stdinReaders > 1) throw UsageError("only one option can read from stdin");
-  json.member("URL", url).member("HostKey", context.value("host-key"));
-  std::map<std::string, std::string> options;
-  for (const std::string& each : context.values("option")) options.insert(splitPair(each));
-  if (!options.empty()) json.members("Options", options);
+  api::BackupLocation location;
+  location.url = url;
+  location.hostKey = context.value("host-key");
+  for (const std::string& each : context.values("option")) location.options.insert(splitPair(each));
   if (context.has("ca-cert"))
-    json.member("CACert", readBackupInput(context.value("ca-cert"), "a certificate"));
-  if (context.has("credentials-stdin"))
-    json.member("Credentials", readBackupInput("-", "credentials"));
+    location.caCertificate = readBackupInput(context.value("ca-cert"), "a certificate");
+  if (context.has("credentials-stdin")) location.credentials = readBackupInput("-", "credentials");
+  return location;
 }
 
 int addBackupTarget(Context& context) {
-  base::JsonWriter json;
-  writeTargetAccess(context, context.operands[1],
-                    json.object().member("Name", context.operands[0]));
-  const rapidjson::Document added = [&] {
+  const api::NewBackupTarget target{backupLocation(context, context.operands[1]),
+                                    context.operands[0]};
+  const auto added = [&] {
     const Progress progress(context, "Testing the backup target");
-    return context.client.post(backupTargetRoute, json.endObject().text());
+    return context.client.post<api::AddedBackupTarget>(backupTargetRoute,
+                                                       base::encodeRequest(target));
   }();
-  if (printedAsJson(context, added)) return exitSuccess;
-  context.err << "Added backup target " << printable(textOf(added, "Name")) << ".\n";
-  const std::string key = printable(textOf(added, "RecoveryKey"));
+  if (printedAsJson(context, added.sent)) return exitSuccess;
+  context.err << "Added backup target " << printable(added.name) << ".\n";
+  const std::string key = printable(cellText(added.recoveryKey));
   if (key.empty()) return exitSuccess;
   context.out << key << std::endl;
   context.err << "Keep this recovery key outside the cluster. If the cluster is lost, backups "
@@ -77,14 +77,14 @@ int addBackupTarget(Context& context) {
 }
 
 int listBackupTargets(Context& context) {
-  const rapidjson::Document all = context.client.get(backupTargetRoute);
-  printList(context, base::elements(all),
-            {{"NAME", field("Name")}, {"URL", field("URL"), 100}, {"ACCESS", [](const Json& each) {
-                                                                     return base::isTrue(each,
-                                                                                         "ReadOnly")
-                                                                                ? "read-only"
-                                                                                : "read-write";
-                                                                   }}});
+  const auto all = context.client.get<std::vector<api::BackupTarget>>(backupTargetRoute);
+  const auto access = [](const api::BackupTarget& each) {
+    return each.isReadOnly ? "read-only" : "read-write";
+  };
+  printList(context, all.items(),
+            {{"NAME", &api::BackupTarget::name},
+             {"URL", &api::BackupTarget::url, 100},
+             {"ACCESS", access}});
   return exitSuccess;
 }
 
@@ -97,20 +97,20 @@ int removeBackupTarget(Context& context) {
 }
 
 int printRecoveryKey(Context& context) {
-  const rapidjson::Document reply = context.client.get("/drover/backup/key");
-  context.out << printable(textOf(reply, "RecoveryKey")) << "\n";
+  const auto reply = context.client.get<api::RecoveryKey>("/drover/backup/key");
+  context.out << printable(reply.key) << "\n";
   return exitSuccess;
 }
 
 int restoreCluster(Context& context) {
   if (!context.has("key-file")) throw UsageError("--key-file is required");
-  base::JsonWriter json;
-  writeTargetAccess(context, context.operands[0], json.object());
-  const std::string key = readBackupInput(context.value("key-file"), "the recovery key");
-  json.member("Key", key).member("TakeOver", context.has("take-over"));
-  if (context.has("at")) json.member("At", context.value("at"));
-  if (context.has("list")) json.member("List", true);
-  return runJob(context, "/drover/backup/restore", json.endObject().text());
+  api::ClusterRestore restore{backupLocation(context, context.operands[0]),
+                              readBackupInput(context.value("key-file"), "the recovery key"),
+                              {},
+                              context.has("take-over"),
+                              context.has("list")};
+  if (context.has("at")) restore.at.text = base::encodeJson(context.value("at"));
+  return runJob(context, "/drover/backup/restore", base::encodeRequest(restore));
 }
 
 }  // namespace

@@ -8,6 +8,7 @@
 #include "base/duration.h"
 #include "base/utf8.h"
 #include "base/wall_clock.h"
+#include "clients/api/catalogs.h"
 #include "clients/cli/process.h"
 #include "clients/cli/questions.h"
 
@@ -21,63 +22,63 @@ std::string catalogPath(const std::string& name) {
   return catalogRoute + ("/" + escaped(name));
 }
 
-void printCatalogState(Context& context, const Json& catalog) {
-  if (printedAsJson(context, catalog)) return;
-  const std::string commit = textOf(catalog, "Commit").substr(0, 12);
-  const uint64_t count = base::number(catalog, "Templates");
-  const uint64_t broken = base::number(catalog, "Broken");
-  context.out << printable(textOf(catalog, "Name")) << ": " << count
+void printCatalogState(Context& context, const Reply<api::Catalog>& catalog) {
+  if (printedAsJson(context, catalog.sent)) return;
+  const std::string commit = catalog.commit.substr(0, 12);
+  const uint64_t count = catalog.templates.value_or(0);
+  const uint64_t broken = catalog.broken.value_or(0);
+  context.out << printable(catalog.name) << ": " << count
               << (count == 1 ? " template" : " templates")
               << (broken > 0 ? " (" + std::to_string(broken) + " broken)" : "")
               << (commit.empty() ? "" : " at commit " + printable(commit)) << "\n";
 }
 
 int addCatalog(Context& context) {
-  base::JsonWriter json;
-  json.object().member("Name", context.operands[0]).member("URL", context.operands[1]);
-  if (context.has("secret")) json.member("Secret", context.value("secret"));
-  if (context.has("ca")) json.member("CA", readTextInput(context.value("ca"), size_t{32} * 1024));
-  rapidjson::Document added;
-  {
+  api::NewCatalog asked;
+  asked.name = context.operands[0];
+  asked.url = context.operands[1];
+  asked.secret = context.value("secret");
+  if (context.has("ca")) asked.ca = readTextInput(context.value("ca"), size_t{32} * 1024);
+  const auto added = [&] {
     const Progress progress(context, "Fetching the catalog");
-    added = context.client.post(catalogRoute, json.endObject().text());
-  }
+    return context.client.post<api::Catalog>(catalogRoute, base::encodeRequest(asked));
+  }();
   printCatalogState(context, added);
   return exitSuccess;
 }
 
-std::string catalogSource(const Json& catalog) {
-  if (base::isTrue(catalog, "Builtin")) return "(built in)";
-  const std::string ref = textOf(catalog, "Ref"), directory = textOf(catalog, "Dir");
-  return textOf(catalog, "URL") + (ref.empty() && directory.empty() ? "" : "#" + ref) +
+std::string catalogSource(const api::Catalog& catalog) {
+  if (catalog.isBuiltIn) return "(built in)";
+  const std::string ref = catalog.ref, directory = catalog.directory;
+  return catalog.url + (ref.empty() && directory.empty() ? "" : "#" + ref) +
          (directory.empty() ? "" : ":" + directory);
 }
 
 int listCatalogs(Context& context) {
-  const rapidjson::Document all = context.client.get(catalogRoute);
-  printList(context, base::elements(all),
-            {{"NAME", field("Name")},
+  const auto all = context.client.get<std::vector<api::Catalog>>(catalogRoute);
+  printList(context, all.items(),
+            {{"NAME", &api::Catalog::name},
              {"URL", catalogSource},
-             {"COMMIT", [](const Json& each) { return textOf(each, "Commit").substr(0, 12); }},
+             {"COMMIT", [](const api::Catalog& each) { return each.commit.substr(0, 12); }},
              {"REFRESHED",
-              [](const Json& each) {
-                const std::optional<int64_t> time = base::parseTime(textOf(each, "RefreshedAt"), 0);
+              [](const api::Catalog& each) {
+                const std::optional<int64_t> time = base::parseTime(each.refreshedAt, 0);
                 return time ? base::ageOf(base::unixTime() - *time) + " ago" : "";
               }},
-             {"ERROR", field("Error")}});
+             {"ERROR", &api::Catalog::error}});
   return exitSuccess;
 }
 
 int refreshCatalogs(Context& context) {
   Words names = context.operands;
   if (names.empty()) {
-    const rapidjson::Document all = context.client.get(catalogRoute);
-    for (const Json& each : base::elements(all)) names.push_back(textOf(each, "Name"));
+    const auto all = context.client.get<std::vector<api::Catalog>>(catalogRoute);
+    for (const api::Catalog& each : all) names.push_back(each.name);
   }
   size_t failures = 0;
   for (const std::string& each : names) {
     try {
-      printCatalogState(context, context.client.post(catalogPath(each) + "/refresh"));
+      printCatalogState(context, context.client.post<api::Catalog>(catalogPath(each) + "/refresh"));
     } catch (const ApiError& error) {
       if (names.size() == 1) throw;
       context.err << printable(each + ": " + error.what()) << "\n";
@@ -95,54 +96,53 @@ int removeCatalogs(Context& context) {
   return exitSuccess;
 }
 
-std::string fullTemplateName(const Json& summary) {
-  return textOf(summary, "Catalog") + "/" + textOf(summary, "Name");
+std::string fullTemplateName(const api::TemplateSummary& summary) {
+  return summary.catalog + "/" + summary.name;
 }
 
 int searchTemplates(Context& context) {
-  const rapidjson::Document found =
-      context.client.get("/drover/templates?search=" + escaped(joined(context.operands, " ")) +
-                         "&catalog=" + escaped(context.value("catalog")));
-  printList(context, base::elements(found, "Templates"),
+  const auto found = context.client.get<api::TemplateList>(
+      "/drover/templates?search=" + escaped(joined(context.operands, " ")) +
+      "&catalog=" + escaped(context.value("catalog")));
+  printList(context, found.items(found.templates),
             {{"NAME", fullTemplateName},
-             {"VERSION", field("Version"), 24},
-             {"CATEGORY", field("Category"), 20},
-             {"DESCRIPTION", [](const Json& each) {
-                const std::string error = textOf(each, "Error");
-                return error.empty() ? textOf(each, "Description") : "BROKEN: " + error;
+             {"VERSION", &api::TemplateSummary::version, 24},
+             {"CATEGORY", &api::TemplateSummary::category, 20},
+             {"DESCRIPTION", [](const api::TemplateSummary& each) {
+                const std::string error = each.error;
+                return error.empty() ? each.description : "BROKEN: " + error;
               }}});
-  printWarnings(context, base::texts(found, "Warnings"));
+  printWarnings(context, found.warnings);
   return exitSuccess;
 }
 
-Words questionRow(const Json& question) {
-  const std::string options = textOf(question, "Options"), label = textOf(question, "Label");
-  std::string answer = textOf(question, "Default");
-  if (answer.empty() && base::isTrue(question, "Generated")) answer = "(generated)";
-  if (answer.empty() && base::isTrue(question, "Required")) answer = "(required)";
-  return {printable(textOf(question, "Variable")),
-          printable(options.empty() ? textOf(question, "Type") : options),
+Words questionRow(const api::Question& question) {
+  const std::string options = cellText(question.options), label = question.label;
+  std::string answer = question.fallback;
+  if (answer.empty() && question.isGenerated) answer = "(generated)";
+  if (answer.empty() && question.isRequired) answer = "(required)";
+  return {printable(question.variable), printable(options.empty() ? question.type : options),
           truncated(printable(answer), 40),
-          printable(label.empty() ? textOf(question, "Description") : label)};
+          printable(label.empty() ? question.description : label)};
 }
 
 int showTemplate(Context& context) {
-  const rapidjson::Document shown = getTemplate(context.client, context.operands[0]);
-  if (printedAsJson(context, shown)) return exitSuccess;
-  Rows facts{{"Name:", printable(fullTemplateName(shown))}};
-  for (const char* each : {"Title", "Description", "Category", "Format", "Version", "Versions",
-                           "UpgradeFrom", "Error"}) {
-    const std::string text = textOf(shown, each);
-    if (!text.empty()) facts.push_back({each + std::string(":"), printable(text)});
-  }
-  context.out << aligned(facts);
-
+  const Reply<api::Template> shown = getTemplate(context.client, context.operands[0]);
+  if (printedAsJson(context, shown.sent)) return exitSuccess;
+  context.out << detailsText({{"Name", fullTemplateName(shown)},
+                              {"Title", shown.title},
+                              {"Description", shown.description},
+                              {"Category", shown.category},
+                              {"Format", shown.format},
+                              {"Version", shown.version},
+                              {"Versions", joined(shown.versions)},
+                              {"UpgradeFrom", shown.upgradeFrom},
+                              {"Error", shown.error}});
   Rows questions{{"VARIABLE", "TYPE", "DEFAULT", "LABEL"}};
-  for (const Json& each : base::elements(shown, "Questions"))
-    questions.push_back(questionRow(each));
+  for (const api::Question& each : shown.questions) questions.push_back(questionRow(each));
   if (questions.size() > 1) context.out << "\n" << aligned(questions);
 
-  std::string readme = textOf(shown, "Readme");
+  std::string readme = shown.readme;
   std::erase(readme, '\r');
   std::istringstream lines(readme.empty() ? "" : "\n" + readme);
   for (std::string line; std::getline(lines, line);) context.out << printable(line) << "\n";
@@ -171,23 +171,23 @@ std::string lintRequest(const std::filesystem::path& root) {
     if (bytes > maxLintBytes) throw std::runtime_error(root.string() + " is larger than 16 MiB");
     (isText ? texts : binaries)[path] = isText ? std::move(content) : base::toBase64(content);
   }
-  base::JsonWriter json;
-  return json.object().members("Files", texts).members("BinaryFiles", binaries).endObject().text();
+  return base::encodeRequest(api::CatalogFiles{std::move(texts), std::move(binaries)});
 }
 
 int lintCatalog(Context& context) {
-  const rapidjson::Document checked =
-      context.client.post(catalogRoute + std::string("/lint"), lintRequest(context.operands[0]));
-  const bool isJson = printedAsJson(context, checked);
+  const auto checked = context.client.post<api::LintReport>(catalogRoute + std::string("/lint"),
+                                                            lintRequest(context.operands[0]));
+  const bool isJson = printedAsJson(context, checked.sent);
   size_t failures = 0;
-  for (const Json& each : base::elements(checked, "Templates")) {
-    const std::string version = textOf(each, "Version"), error = textOf(each, "Error");
+  for (const api::CheckedTemplate& each : checked.templates) {
+    const std::string version = each.version, error = each.error;
     failures += !error.empty();
     if (!isJson)
-      context.out << printable(textOf(each, "Name") + (version.empty() ? "" : "@" + version) +
-                               ": " + (error.empty() ? "ok" : error))
+      context.out << printable(each.name + (version.empty() ? "" : "@" + version) + ": " +
+                               (error.empty() ? "ok" : error))
                   << "\n";
   }
+  printWarnings(context, checked.warnings);
   return failures == 0 ? exitSuccess : exitFailure;
 }
 

@@ -4,15 +4,16 @@
 #include <ostream>
 
 #include "base/private_file.h"
+#include "clients/api/signin.h"
 #include "clients/cli/certificates.h"
 #include "clients/cli/installer.h"
 #include "clients/cli/login_link.h"
 
 namespace cli {
 
-ClientCertificate clientCertificateOf(const Json& issued, const std::string& key) {
-  ClientCertificate read{textOf(issued, "Environment"), textOf(issued, "Host"),
-                         textOf(issued, "CA"), textOf(issued, "Certificate"), key};
+ClientCertificate clientCertificateOf(const api::ClientCertificate& issued,
+                                      const std::string& key) {
+  ClientCertificate read{issued.environment, issued.host, issued.ca, issued.certificate, key};
   // They become part of a path and of the Docker CLI's arguments.
   constexpr std::string_view scheme = "tcp://";
   if (!isPlainName(read.environment) || !read.host.starts_with(scheme) ||

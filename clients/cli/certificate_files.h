@@ -4,6 +4,7 @@
 
 #include <string>
 
+#include "clients/api/signin.h"
 #include "clients/cli/output.h"
 
 namespace cli {
@@ -16,7 +17,7 @@ struct ClientCertificate {
   std::string authority, certificate, key;
 };
 // Reads a response's certificate. Throws if the name or the address is not safe to use.
-ClientCertificate clientCertificateOf(const Json& issued, const std::string& key);
+ClientCertificate clientCertificateOf(const api::ClientCertificate& issued, const std::string& key);
 
 // Creates the directory for its owner alone. Throws if it cannot be written, or if it has files of
 // the same names that do not belong to a user's certificate.

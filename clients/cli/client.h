@@ -10,6 +10,7 @@
 
 #include "base/json.h"
 #include "clients/cli/connection.h"
+#include "clients/cli/reply.h"
 
 namespace cli {
 
@@ -41,6 +42,19 @@ class Client {
 
   rapidjson::Document get(std::string target);
   rapidjson::Document post(std::string target, std::string body = {});
+  // For drover's own routes.
+  template <class T>
+  Reply<T> call(const Request& request) {
+    return Reply<T>(base::parseJson(call(request).body));
+  }
+  template <class T>
+  Reply<T> get(std::string target) {
+    return Reply<T>(get(std::move(target)));
+  }
+  template <class T>
+  Reply<T> post(std::string target, std::string body = {}) {
+    return Reply<T>(post(std::move(target), std::move(body)));
+  }
 
   // The next request opens a new connection, as it must after a restart of droverd.
   void disconnect() { connection_.reset(); }

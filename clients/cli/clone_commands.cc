@@ -2,6 +2,7 @@
 
 #include <ostream>
 
+#include "clients/api/diagnosis.h"
 #include "clients/cli/output.h"
 
 namespace cli {
@@ -60,16 +61,16 @@ int cloneContainer(Context& context) {
 std::string pendingTasks(Client& client, const std::string& id) {
   const rapidjson::Document list =
       client.get("/services?status=1&filters=" + escaped(R"({"id":[")" + id + "\"]}"));
-  const rapidjson::Document explanation = client.get("/drover/why?target=" + id);
-  const std::span<const Json> steps = base::elements(explanation, "Steps");
+  const auto explanation = client.get<api::Explanation>("/drover/why?target=" + id);
+  const std::vector<api::Finding>& steps = explanation.steps;
   if (base::elements(list).empty() || steps.empty()) return {};
   const Json& status = base::child(base::elements(list).front(), "ServiceStatus");
   const uint64_t running = base::number(status, "RunningTasks"),
                  desired = base::number(status, "DesiredTasks");
-  const bool hasFailed = base::text(explanation, "Status") == "failure";
+  const bool hasFailed = explanation.status == "failure";
   if (running >= desired && !hasFailed) return {};
   return std::to_string(running) + " of " + std::to_string(desired) + " tasks are running" +
-         (hasFailed ? "; " + textOf(steps.back(), "Message") : "");
+         (hasFailed ? "; " + steps.back().message : "");
 }
 
 int cloneService(Context& context) {

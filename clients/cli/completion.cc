@@ -2,6 +2,10 @@
 
 #include <algorithm>
 
+#include "clients/api/access.h"
+#include "clients/api/signin.h"
+#include "clients/api/storage.h"
+#include "clients/api/webhooks.h"
 #include "clients/cli/arguments.h"
 #include "clients/cli/docker_config.h"
 #include "clients/cli/table.h"
@@ -19,6 +23,9 @@ Words namesFor(std::string_view placeholder, Client& client) {
     const rapidjson::Document list = client.get(route);
     for (const rapidjson::Value& each : base::elements(list)) names.emplace_back(nameOf(each));
   };
+  auto addOwn = [&]<class Owner>(const char* kind, const char* route, std::string Owner::*name) {
+    add(kind, route, [name](const Json& each) { return base::decodeJson<Owner>(each).*name; });
+  };
   try {
     addCustomHeaders(client);
     add("CONTAINER", "/containers/json?all=1", [](const rapidjson::Value& each) {
@@ -29,21 +36,16 @@ Words namesFor(std::string_view placeholder, Client& client) {
         [](const auto& each) { return base::text(base::child(each, "Spec"), "Name"); });
     add("NODE", "/nodes",
         [](const auto& each) { return base::text(base::child(each, "Description"), "Hostname"); });
-    add("VOLUME", "/drover/volumes", [](const auto& each) { return base::text(each, "Name"); });
-    add("WEBHOOK", "/drover/webhooks", [](const auto& each) { return base::text(each, "ID"); });
-    for (const auto& [kind, route] : {std::pair{"ACCOUNT", "/drover/access/accounts"},
-                                      {"ENV", "/drover/access/environments"},
-                                      {"PROVIDER", "/drover/access/providers"},
-                                      {"USER", "/drover/access/users"}})
-      add(kind, route, [](const auto& each) { return base::text(each, "Name"); });
-    add("CREDENTIAL", "/drover/access/credentials",
-        [](const auto& each) { return base::text(each, "ID"); });
-    add("INVITATION", "/drover/access/invitations",
-        [](const auto& each) { return base::text(each, "ID"); });
-    add("MEMBER", "/drover/access/members",
-        [](const auto& each) { return base::text(each, "Subject"); });
-    add("REGISTRY", "/drover/access/registries",
-        [](const auto& each) { return base::text(each, "Host"); });
+    addOwn("VOLUME", "/drover/volumes", &api::VolumeStatus::name);
+    addOwn("WEBHOOK", "/drover/webhooks", &api::Webhook::id);
+    addOwn("ACCOUNT", "/drover/access/accounts", &api::Account::name);
+    addOwn("ENV", "/drover/access/environments", &api::Environment::name);
+    addOwn("PROVIDER", "/drover/access/providers", &api::SignInProvider::name);
+    addOwn("USER", "/drover/access/users", &api::User::name);
+    addOwn("CREDENTIAL", "/drover/access/credentials", &api::Credential::id);
+    addOwn("INVITATION", "/drover/access/invitations", &api::Invitation::id);
+    addOwn("MEMBER", "/drover/access/members", &api::Member::subject);
+    addOwn("REGISTRY", "/drover/access/registries", &api::Registry::host);
   } catch (const std::exception&) {
     // A shell shows no error in the middle of a word, so it gets the names found so far.
   }

@@ -2,6 +2,7 @@
 
 #include <ostream>
 
+#include "clients/api/access.h"
 #include "clients/cli/access.h"
 #include "clients/cli/certificate_files.h"
 #include "clients/cli/certificates.h"
@@ -16,43 +17,43 @@ int createCredential(Context& context) {
     throw UsageError("--account and --user exclude each other");
   if (isToken && !context.has("account"))
     throw UsageError("--token needs --account, because only service accounts have tokens");
-  base::JsonWriter json;
-  json.object();
-  if (context.has("account")) json.member("Account", requiredOption(context, "account"));
-  if (context.has("user")) json.member("User", requiredOption(context, "user"));
+  api::NewCredential asked;
+  if (context.has("account")) asked.account = requiredOption(context, "account");
+  if (context.has("user")) asked.user = requiredOption(context, "user");
   // Without it, the server takes the service account's environment, or else the request's.
   useEnvironment(context);
-  if (context.has("env")) json.member("Environment", context.value("env"));
-  json.member("ValidFor", context.value("valid-for", "90d"));
+  asked.environment = context.value("env");
+  asked.validFor = context.value("valid-for", "90d");
+  asked.isToken = isToken;
   KeyRequest key;
-  if (isToken) {
-    json.member("Token", true);
-  } else {
+  if (!isToken) {
     prepareCertificateDirectory(requiredOption(context, "out"));
     key = makeKeyRequest();
-    json.member("CSR", key.request);
+    asked.csr = key.request;
   }
-  const rapidjson::Document created =
-      context.client.post(accessPath("credentials"), json.endObject().text());
-  if (!printedAsJson(context, created))
-    context.out << printable(textOf(created, isToken ? "Token" : "ID")) << "\n";
-  context.err << "Created credential " << printable(textOf(created, "ID")).substr(0, 12)
-              << ", which expires at " << dateField("Expires")(created)
+  const auto created = context.client.post<api::IssuedCredential>(accessPath("credentials"),
+                                                                  base::encodeRequest(asked));
+  if (!printedAsJson(context, created.sent))
+    context.out << printable(isToken ? cellText(created.token) : created.id) << "\n";
+  context.err << "Created credential " << printable(created.id).substr(0, 12)
+              << ", which expires at " << dateText(created.expires)
               << (isToken ? ". Keep the token; it is not shown again.\n" : ".\n");
-  if (!isToken)
-    writeCertificateFiles(context, context.value("out"), clientCertificateOf(created, key.key));
+  if (isToken) return exitSuccess;
+  const auto issued = base::decodeJson<api::ClientCertificate>(created.sent);
+  writeCertificateFiles(context, context.value("out"), clientCertificateOf(issued, key.key));
   return exitSuccess;
 }
 
 int listCredentials(Context& context) {
-  const rapidjson::Document all = listInEnvironment(context, "credentials");
-  printList(context, base::elements(all),
-            {{"ID", field("ID")},
-             {"KIND", field("Kind")},
-             {"USER", field("User")},
-             {"ENVIRONMENT", field("Environment")},
-             {"CREATED BY", field("CreatedBy")},
-             {"EXPIRES", dateField("Expires")}});
+  const auto all =
+      context.client.get<std::vector<api::Credential>>(listPath(context, "credentials"));
+  printList(context, all.items(),
+            {{"ID", &api::Credential::id},
+             {"KIND", &api::Credential::kind},
+             {"USER", &api::Credential::user},
+             {"ENVIRONMENT", &api::Credential::environment},
+             {"CREATED BY", &api::Credential::createdBy},
+             {"EXPIRES", dateField(&api::Credential::expires)}});
   return exitSuccess;
 }
 

@@ -12,21 +12,22 @@ namespace {
 constexpr std::chrono::milliseconds progressPoll(200);
 constexpr std::chrono::seconds reconnectWithin(60);
 
-std::string fieldLine(const Json& field) {
-  const std::string action = textOf(field, "Action");
-  const std::string before = textOf(field, "Old"), after = textOf(field, "New");
+std::string fieldLine(const api::FieldChange& field) {
+  const std::string action = field.action;
+  const std::string before = cellText(field.before), after = cellText(field.after);
   const std::string sign = action == "add" ? "+ " : action == "remove" ? "- " : "~ ";
   const std::string values =
       action == "change" && !after.empty() ? before + " -> " + after : before + after;
-  return sign + textOf(field, "Name") + (values.empty() ? "" : ": " + values);
+  return sign + field.name + (values.empty() ? "" : ": " + values);
 }
 
 // Prints each service's line when it has changed.
-void printProgress(Context& context, const Json& stack, std::map<std::string, std::string>& shown) {
-  for (const Json& each : base::elements(stack, "Services")) {
-    const std::string name = textOf(each, "Name"), message = textOf(each, "Message");
-    const std::string line = textOf(each, "Running") + "/" + textOf(each, "Desired") + " " +
-                             (message.empty() ? textOf(each, "State") : message);
+void printProgress(Context& context, const api::Stack& stack,
+                   std::map<std::string, std::string>& shown) {
+  for (const api::StackService& each : stack.services) {
+    const std::string name = each.name, message = each.message;
+    const std::string line = cellText(each.running) + "/" + cellText(each.desired) + " " +
+                             (message.empty() ? each.state : message);
     const bool isUntouched = !shown.contains(name) && message.empty();
     if (std::exchange(shown[name], line) != line && !isUntouched &&
         message != "waiting for the leader")
@@ -39,12 +40,11 @@ std::string awaitRevision(Context& context, const std::string& name, uint64_t nu
   std::map<std::string, std::string> shown;
   auto lastResponse = std::chrono::steady_clock::now();
   for (;; std::this_thread::sleep_for(progressPoll)) {
-    rapidjson::Document revisions;
+    std::vector<api::Revision> revisions;
     try {
-      revisions = context.client.get(stackPath(name) + "/revisions");
-      const rapidjson::Document stack = context.client.get(stackPath(name));
-      if (base::number(stack, "Revision") == number && base::text(stack, "State") != "failed")
-        printProgress(context, stack, shown);
+      revisions = context.client.get<std::vector<api::Revision>>(stackPath(name) + "/revisions");
+      const auto stack = context.client.get<api::Stack>(stackPath(name));
+      if (stack.revision == number && stack.state != "failed") printProgress(context, stack, shown);
       lastResponse = std::chrono::steady_clock::now();
     } catch (const ApiError&) {
       throw;
@@ -52,10 +52,10 @@ std::string awaitRevision(Context& context, const std::string& name, uint64_t nu
       if (std::chrono::steady_clock::now() > lastResponse + reconnectWithin) throw;
       context.client.disconnect();
     }
-    for (const Json& each : base::elements(revisions)) {
-      const std::string state = textOf(each, "State");
-      if (base::number(each, "Number") != number || state == "deploying") continue;
-      return state == "superseded" ? "a later revision has replaced it" : textOf(each, "Error");
+    for (const api::Revision& each : revisions) {
+      const std::string state = each.state;
+      if (each.number != number || state == "deploying") continue;
+      return state == "superseded" ? "a later revision has replaced it" : each.error;
     }
   }
 }
@@ -65,13 +65,12 @@ std::string awaitRevision(Context& context, const std::string& name, uint64_t nu
 void awaitServices(Context& context, const std::string& name) {
   constexpr std::chrono::seconds restartsWithin(30);
   waitUntil(context, restartsWithin, [&] {
-    const rapidjson::Document stack = context.client.get(stackPath(name));
-    for (const Json& each : base::elements(stack, "Services")) {
-      const std::string state = textOf(each, "State");
+    const auto stack = context.client.get<api::Stack>(stackPath(name));
+    for (const api::StackService& each : stack.services) {
+      const std::string state = each.state;
       if (state == "waiting" || state == "failed")
-        return "service " + textOf(each, "Name") + " is not ready, with " +
-               textOf(each, "Running") + "/" + textOf(each, "Desired") +
-               " tasks: " + textOf(each, "Message");
+        return "service " + each.name + " is not ready, with " + cellText(each.running) + "/" +
+               cellText(each.desired) + " tasks: " + each.message;
     }
     return std::string();
   });
@@ -84,11 +83,12 @@ int followRevision(Context& context, const std::string& name, uint64_t number) {
     return exitSuccess;
   }
   const std::string failure = "revision " + std::to_string(number) + " failed: " + error;
-  const rapidjson::Document revisions = context.client.get(stackPath(name) + "/revisions");
-  const Json& latest = base::elements(revisions).front();
-  if (base::number(latest, "Number") != number + 1 || base::number(latest, "RollbackTo") == 0)
+  const auto revisions =
+      context.client.get<std::vector<api::Revision>>(stackPath(name) + "/revisions");
+  const api::Revision& latest = revisions.at(0);
+  if (latest.number != number + 1 || latest.rollbackTo == 0)
     throw std::runtime_error(failure + "; see \"docker stack ps --no-trunc " + name + "\"");
-  const std::string target = textOf(latest, "RollbackTo");
+  const std::string target = cellText(latest.rollbackTo);
   context.err << "Rolling back to revision " << target << ".\n";
   const std::string rollbackError = awaitRevision(context, name, number + 1);
   throw std::runtime_error(failure + (rollbackError.empty()
@@ -96,17 +96,34 @@ int followRevision(Context& context, const std::string& name, uint64_t number) {
                                           : "; the rollback failed too: " + rollbackError));
 }
 
-std::string deployBody(Context& context, const std::string& source,
-                       const std::map<std::string, std::string>& auth) {
-  const rapidjson::Document given = base::parseJson(source);
-  base::JsonWriter json;
-  json.object();
-  for (const auto& each : given.GetObject()) json.member(base::asText(each.name), each.value);
-  json.member("Message", context.value("message")).member("OnFailure", context.value("on-failure"));
-  // An earlier release rejects members that it does not know.
-  if (context.has("keep-live")) json.members("KeepLive", context.values("keep-live"));
-  if (context.has("use-local")) json.members("UseLocal", context.values("use-local"));
-  return json.members("RegistryAuth", auth).endObject().text();
+// Prints the plan, and follows its revision unless --detach was given.
+int followPlan(Context& context, const Reply<api::Plan>& plan) {
+  printWarnings(context, plan.warnings);
+  const uint64_t revision = plan.revision;
+  if (!printedAsJson(context, plan.sent)) {
+    const auto& changes = plan.changes;
+    printChanges(context, changes);
+    if (std::ranges::all_of(changes, [](const api::Change& each) { return each.action == "none"; }))
+      context.out << "No changes.\n";
+    if (!plan.drift.empty()) {
+      context.out << (context.has("force") ? "\nThis undoes these manual changes:\n"
+                                           : "\nThis needs --force, because it undoes these "
+                                             "manual changes:\n");
+      printChanges(context, plan.drift);
+    }
+  }
+  context.out.flush();
+  std::vector<std::string> refusals = plan.refusals.value_or(Words());
+  std::ranges::copy(plan.needsForce.value_or(Words()), std::back_inserter(refusals));
+  for (const api::Conflict& each : plan.conflicts.value_or(std::vector<api::Conflict>()))
+    refusals.push_back(each.message);
+  for (const std::string& each : refusals) context.err << "Refused: " << printable(each) << "\n";
+  if (revision == 0 && refusals.empty() && !context.has("dry-run") && !context.has("detach"))
+    awaitServices(context, plan.stack);
+  if (revision == 0) return refusals.empty() ? exitSuccess : exitFailure;
+  if (!context.has("detach")) return followRevision(context, plan.stack, revision);
+  context.err << "Revision " << revision << " is being deployed.\n";
+  return exitSuccess;
 }
 
 }  // namespace
@@ -140,67 +157,39 @@ std::vector<Option> deployOptions(std::initializer_list<Option> more) {
   return options;
 }
 
-void printChanges(Context& context, std::span<const Json> changes) {
-  for (const Json& each : changes) {
-    const std::string action = textOf(each, "Action");
+void printChanges(Context& context, std::span<const api::Change> changes) {
+  for (const api::Change& each : changes) {
+    const std::string action = each.action;
     if (action == "none") continue;
-    context.out << printable(action + " " + textOf(each, "Kind") + " " + textOf(each, "Name"))
-                << (base::isTrue(each, "Restarts") ? " (replaces its tasks)\n" : "\n");
-    for (const Json& field : base::elements(each, "Fields"))
+    context.out << printable(action + " " + each.kind + " " + each.name)
+                << (each.restarts ? " (replaces its tasks)\n" : "\n");
+    for (const api::FieldChange& field : each.changedFields)
       context.out << "    " << printable(fieldLine(field)) << "\n";
-    if (const std::string why = textOf(each, "Unplaced"); !why.empty())
+    if (const std::string why = each.unplaced; !why.empty())
       context.out << "    its tasks will be pending: " << printable(why) << "\n";
   }
 }
 
-int followPlan(Context& context, const Json& plan) {
-  printWarnings(context, base::texts(plan, "Warnings"));
-  const uint64_t revision = base::number(plan, "Revision");
-  if (!printedAsJson(context, plan)) {
-    const auto changes = base::elements(plan, "Changes");
-    printChanges(context, changes);
-    if (std::ranges::all_of(changes,
-                            [](const Json& each) { return textOf(each, "Action") == "none"; }))
-      context.out << "No changes.\n";
-    if (!base::elements(plan, "Drift").empty()) {
-      context.out << (context.has("force") ? "\nThis undoes these manual changes:\n"
-                                           : "\nThis needs --force, because it undoes these "
-                                             "manual changes:\n");
-      printChanges(context, base::elements(plan, "Drift"));
-    }
-  }
-  context.out.flush();
-  std::vector<std::string> refusals = base::texts(plan, "Refusals");
-  std::ranges::copy(base::texts(plan, "NeedsForce"), std::back_inserter(refusals));
-  for (const Json& each : base::elements(plan, "Conflicts"))
-    refusals.push_back(textOf(each, "Message"));
-  for (const std::string& each : refusals) context.err << "Refused: " << printable(each) << "\n";
-  if (revision == 0 && refusals.empty() && !context.has("dry-run") && !context.has("detach"))
-    awaitServices(context, textOf(plan, "Stack"));
-  if (revision == 0) return refusals.empty() ? exitSuccess : exitFailure;
-  if (!context.has("detach")) return followRevision(context, textOf(plan, "Stack"), revision);
-  context.err << "Revision " << revision << " is being deployed.\n";
-  return exitSuccess;
-}
-
-int requestPlan(Context& context, const std::string& target, const std::string& source) {
+int requestPlan(Context& context, const std::string& target, api::Deploy source) {
   const std::string path = target + (target.find('?') == target.npos ? "?" : "&") +
                            (context.has("force") ? "force=1&" : "");
-  std::map<std::string, std::string> auth;
+  source.message = context.value("message");
+  source.onFailure = context.value("on-failure");
+  source.keepLive = context.values("keep-live");
+  source.useLocal = context.values("use-local");
+  const auto send = [&](const std::string& query) {
+    return context.client.post<api::Plan>(path + query, base::encodeRequest(source));
+  };
   // Only the plan says which registries the stack uses.
   if (context.has("with-registry-auth"))
-    auth = registryAuthFor(context.client.endpoint(),
-                           base::texts(context.client.post(path + "dry-run=1&resolve-image=never",
-                                                           deployBody(context, source, {})),
-                                       "Images"));
-  return followPlan(
-      context, context.client.post(path + (context.has("dry-run") ? "dry-run=1&" : "") +
-                                       "resolve-image=" + escaped(context.value("resolve-image")),
-                                   deployBody(context, source, auth)));
+    source.registryAuth =
+        registryAuthFor(context.client.endpoint(), send("dry-run=1&resolve-image=never").images);
+  const std::string query = "resolve-image=" + escaped(context.value("resolve-image"));
+  return followPlan(context, send(context.has("dry-run") ? "dry-run=1&" + query : query));
 }
 
-int deploy(Context& context, const std::string& stack, const std::string& source) {
-  return requestPlan(context, stackPath(stack) + "/deploy", source);
+int deploy(Context& context, const std::string& stack, api::Deploy source) {
+  return requestPlan(context, stackPath(stack) + "/deploy", std::move(source));
 }
 
 }  // namespace cli

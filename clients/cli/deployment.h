@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "clients/api/stacks.h"
 #include "clients/cli/output.h"
 
 namespace cli {
@@ -13,20 +14,16 @@ namespace cli {
 // Returns "/drover/stacks/NAME".
 std::string stackPath(const std::string& stack);
 
-// Return the options that followPlan() and deploy() honor, and `more`.
+// Return the options that requestPlan() and deploy() honor, and `more`.
 std::vector<Option> planOptions(std::initializer_list<Option> more = {});
 std::vector<Option> deployOptions(std::initializer_list<Option> more = {});
 
 // Sends a deploy request, prints its plan, and follows it unless --detach or --dry-run was given.
-// `source` is a JSON object with the members that say what to deploy, such as Template and
-// Variables. Returns the exit status.
-int deploy(Context& context, const std::string& stack, const std::string& source);
+// `source` says what to deploy. Returns the exit status.
+int deploy(Context& context, const std::string& stack, api::Deploy source);
 // The same for any route that returns a plan.
-int requestPlan(Context& context, const std::string& target, const std::string& source);
+int requestPlan(Context& context, const std::string& target, api::Deploy source);
 
-// Prints the plan in a response, and follows its revision likewise.
-int followPlan(Context& context, const Json& plan);
-// Prints a list of changes, such as the member Changes of a plan.
-void printChanges(Context& context, std::span<const Json> changes);
+void printChanges(Context& context, std::span<const api::Change> changes);
 
 }  // namespace cli

@@ -3,6 +3,8 @@
 #include <ostream>
 
 #include "base/private_file.h"
+#include "clients/api/diagnosis.h"
+#include "clients/api/network.h"
 #include "clients/cli/output.h"
 #include "clients/cli/report.h"
 #include "docker/heads.h"
@@ -10,8 +12,8 @@
 namespace cli {
 namespace {
 
-int statusOf(const Json& report) {
-  return base::text(report, "Status") == "failure" ? exitFailure : exitSuccess;
+int exitStatusOf(const std::string& severity) {
+  return severity == "failure" ? exitFailure : exitSuccess;
 }
 
 // None of these routes returns a token, a key, a hook's URL or a container's environment.
@@ -38,61 +40,61 @@ rapidjson::Document doctorReport(Context& context) {
 }
 
 int doctor(Context& context) {
-  const rapidjson::Document report = doctorReport(context);
+  const Reply<api::DoctorReport> report(doctorReport(context));
   if (context.value("format") == "json") {
-    for (const Json& each : base::elements(report, "Checks")) printedAsJson(context, each);
+    for (const auto& each : report.items(report.checks)) printedAsJson(context, *each.sent);
   } else {
     context.out << doctorText(report, context.usesColor);
   }
-  if (context.has("bundle")) writeBundle(context, report);
-  return statusOf(report);
+  if (context.has("bundle")) writeBundle(context, report.sent);
+  return exitStatusOf(report.status);
 }
 
 int why(Context& context) {
-  const rapidjson::Document explanation =
-      context.client.get("/drover/why?target=" + escaped(context.operands[0]));
-  if (!printedAsJson(context, explanation)) context.out << whyText(explanation, context.usesColor);
-  return statusOf(explanation);
+  const auto explanation =
+      context.client.get<api::Explanation>("/drover/why?target=" + escaped(context.operands[0]));
+  if (!printedAsJson(context, explanation.sent))
+    context.out << whyText(explanation, context.usesColor);
+  return exitStatusOf(explanation.status);
 }
 
 int networkStatus(Context& context) {
-  const rapidjson::Document report = context.client.get("/drover/network");
-  auto roundTrip = [](const Json& peer) {
-    const std::string time = textOf(peer, "RoundTripMicroseconds");
+  const auto report = context.client.get<api::Mesh>("/drover/network");
+  auto roundTrip = [](const api::MeshPeer& peer) {
+    const std::string time = cellText(peer.roundTripMicroseconds);
     return time.empty() ? time : time + " µs";
   };
-  printList(context, base::elements(report, "Peers"),
-            {{"NODE", field("Name")},
-             {"ADDRESS", field("Address")},
-             {"STATUS", [](const Json& peer) { return base::isTrue(peer, "Up") ? "up" : "down"; }},
-             {"REACHABILITY", field("Way")},
+  printList(context, report.items(report.peers),
+            {{"NODE", &api::MeshPeer::name},
+             {"ADDRESS", &api::MeshPeer::address},
+             {"STATUS", [](const api::MeshPeer& peer) { return peer.isUp ? "up" : "down"; }},
+             {"REACHABILITY", &api::MeshPeer::reachability},
              {"RTT", roundTrip},
-             {"MTU", field("MTU")},
-             {"RECEIVED", field("BytesReceived")},
-             {"SENT", field("BytesSent")}});
-  printWarnings(context, {textOf(report, "Fault")});
+             {"MTU", &api::MeshPeer::mtu},
+             {"RECEIVED", &api::MeshPeer::bytesReceived},
+             {"SENT", &api::MeshPeer::bytesSent}});
+  printWarnings(context, {report.error});
   return exitSuccess;
 }
 
 int dnsLookup(Context& context) {
   const std::string& name = context.operands[0];
-  const rapidjson::Document found = context.client.get("/drover/names?name=" + escaped(name) +
-                                                       "&as=" + escaped(context.value("from")));
-  if (base::elements(found, "Containers").empty())
-    throw std::runtime_error(
-        "no container has the name " + name + " on these networks: " +
-        (base::elements(found, "Networks").empty() ? "none" : textOf(found, "Networks")));
-  auto address = [](const Json& each) {
-    return textOf(each, base::member(each, "VirtualIP") ? "VirtualIP" : "IPv4Address");
+  const auto found = context.client.get<api::Resolution>("/drover/names?name=" + escaped(name) +
+                                                         "&as=" + escaped(context.value("from")));
+  if (found.containers.empty())
+    throw std::runtime_error("no container has the name " + name + " on these networks: " +
+                             (found.networks.empty() ? "none" : cellText(found.networks)));
+  auto address = [](const api::ResolvedContainer& each) {
+    return each.virtualIp.value_or(each.ipv4Address);
   };
-  auto status = [](const Json& each) {
-    return base::isTrue(each, "Answered") ? "returned" : "excluded: " + textOf(each, "Reason");
+  auto status = [](const api::ResolvedContainer& each) {
+    return each.isAnswered ? "returned" : "excluded: " + each.reason;
   };
-  printList(context, base::elements(found, "Containers"),
+  printList(context, found.items(found.containers),
             {{"ADDRESS", address},
-             {"IPV6", field("IPv6Address")},
-             {"CONTAINER", field("Name")},
-             {"NETWORK", field("Network")},
+             {"IPV6", &api::ResolvedContainer::ipv6Address},
+             {"CONTAINER", &api::ResolvedContainer::name},
+             {"NETWORK", &api::ResolvedContainer::network},
              {"STATUS", status}});
   return exitSuccess;
 }

@@ -4,6 +4,7 @@
 #include <ostream>
 
 #include "base/size.h"
+#include "clients/api/access.h"
 #include "clients/cli/access.h"
 #include "docker/root_exceptions.h"
 
@@ -12,8 +13,8 @@ namespace {
 
 const Words environmentLimits{"containers", "networks", "services", "objects", "data"};
 
-void writeLimits(const Context& context, base::JsonWriter& json) {
-  std::map<std::string, uint64_t> limits;
+api::Limits limitsOption(const Context& context) {
+  api::Limits limits;
   for (const std::string& each : context.values("limit")) {
     const auto [key, text] = splitPair(each);
     if (std::ranges::count(environmentLimits, key) == 0)
@@ -26,16 +27,14 @@ void writeLimits(const Context& context, base::JsonWriter& json) {
                                       : " must be a whole number that is not negative"));
     limits[key] = static_cast<uint64_t>(*number);
   }
-  json.object("Limits");
-  for (const auto& [key, number] : limits) json.member(key, number);
-  json.endObject();
+  return limits;
 }
 
-std::string limitsText(const Json& environment) {
+std::string limitsText(api::Limits limits) {
   Words parts;
   parts.reserve(environmentLimits.size());
   for (const std::string& key : environmentLimits) {
-    const uint64_t number = base::number(base::child(environment, "Limits"), key.c_str());
+    const uint64_t number = limits[key];
     parts.push_back(key + '=');
     parts.back() += key == "data" ? base::byteSizeText(number) : std::to_string(number);
   }
@@ -54,13 +53,13 @@ void confirmRootExceptions(Context& context) {
 
 int createEnvironment(Context& context) {
   confirmRootExceptions(context);
-  base::JsonWriter json;
-  json.object().member("Name", context.operands[0]).members("Allow", context.values("allow"));
-  writeLimits(context, json);
-  json.member("RequireMajority", context.has("require-majority")).endObject();
-  const rapidjson::Document created = context.client.post(accessPath("environments"), json.text());
-  if (printedAsJson(context, created)) return exitSuccess;
-  const std::string name = printable(textOf(created, "Name"));
+  const api::NewEnvironment asked{
+      {context.values("allow"), limitsOption(context), context.has("require-majority")},
+      context.operands[0]};
+  const auto created =
+      context.client.post<api::Environment>(accessPath("environments"), base::encodeRequest(asked));
+  if (printedAsJson(context, created.sent)) return exitSuccess;
+  const std::string name = printable(created.name);
   context.out << name << "\n";
   context.err << "To move an empty node into it, run: docker node update --label-add "
               << "io.drover.environment=" << name << " NODE\n";
@@ -75,40 +74,40 @@ int updateEnvironment(Context& context) {
   if (turnsOn && turnsOff)
     throw UsageError("--require-majority and --no-require-majority exclude each other");
   confirmRootExceptions(context);
-  base::JsonWriter json;
-  json.object().members("Allow", context.values("allow"));
-  json.members("Disallow", context.values("disallow"));
-  writeLimits(context, json);
-  if (turnsOn || turnsOff) json.member("RequireMajority", turnsOn);
-  if (context.has("forget-members")) json.member("ForgetMembers", true);
+  api::EnvironmentUpdate asked{{context.values("allow"), limitsOption(context), {}},
+                               context.values("disallow"),
+                               context.has("forget-members")};
+  if (turnsOn || turnsOff) asked.requiresMajority = turnsOn;
   const rapidjson::Document updated = context.client.post(
-      accessPath("environments", context.operands[0]) + "/update", json.endObject().text());
+      accessPath("environments", context.operands[0]) + "/update", base::encodeRequest(asked));
   if (!printedAsJson(context, updated)) context.out << context.operands[0] << "\n";
   return exitSuccess;
 }
 
 int listEnvironments(Context& context) {
-  const rapidjson::Document all = context.client.get(accessPath("environments"));
-  printList(context, base::elements(all),
-            {{"NAME", field("Name")},
-             {"NODES", field("Nodes")},
-             {"ALLOWED", field("Allow")},
-             {"MAJORITY", [](const Json& each) {
-                return base::isTrue(each, "RequireMajority") ? "required" : "";
+  const auto all = context.client.get<std::vector<api::Environment>>(accessPath("environments"));
+  printList(context, all.items(),
+            {{"NAME", &api::Environment::name},
+             {"NODES", &api::Environment::nodes},
+             {"ALLOWED", &api::Environment::allow},
+             {"MAJORITY", [](const api::Environment& each) {
+                return each.requiresMajority ? "required" : "";
               }}});
   return exitSuccess;
 }
 
 int inspectEnvironment(Context& context) {
-  printDetails(context, context.client.get(accessPath("environments", context.operands[0])),
-               {{"ID", field("ID")},
-                {"Name", field("Name")},
-                {"Nodes", field("Nodes")},
-                {"Allowed", field("Allow")},
-                {"Limits", limitsText},
-                {"Requires majority", yesNoField("RequireMajority")},
-                {"Has had members", yesNoField("HadMembers")},
-                {"Created", dateField("CreatedAt")}});
+  const auto found =
+      context.client.get<api::Environment>(accessPath("environments", context.operands[0]));
+  printDetails(context, found.sent,
+               {{"ID", found.id},
+                {"Name", found.name},
+                {"Nodes", joined(found.nodes)},
+                {"Allowed", joined(found.allow)},
+                {"Limits", limitsText(found.limits)},
+                {"Requires majority", cellText(found.requiresMajority)},
+                {"Has had members", cellText(found.hadMembers)},
+                {"Created", dateText(found.createdAt)}});
   return exitSuccess;
 }
 

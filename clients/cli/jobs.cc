@@ -5,6 +5,8 @@
 #include <sstream>
 #include <utility>
 
+#include "clients/api/storage.h"
+
 namespace cli {
 namespace {
 
@@ -16,9 +18,9 @@ std::string jobPath(const std::string& id) {
   return "/drover/jobs/" + escaped(id);
 }
 
-rapidjson::Document pollJob(Client& client, const std::string& id) {
+Reply<api::Job> pollJob(Client& client, const std::string& id) {
   try {
-    return client.get(jobPath(id));
+    return client.get<api::Job>(jobPath(id));
   } catch (const std::exception& error) {
     const auto* refusal = dynamic_cast<const ApiError*>(&error);
     const std::string advice =
@@ -31,41 +33,37 @@ rapidjson::Document pollJob(Client& client, const std::string& id) {
 }
 
 // Returns the job once it has ended.
-rapidjson::Document followJob(Context& context, rapidjson::Document job) {
-  const std::string id = textOf(job, "ID");
+Reply<api::Job> followJob(Context& context, Reply<api::Job> job) {
+  const std::string id = job.id;
   std::string shownProgress;
   Words shownWarnings;
   std::chrono::milliseconds pause = firstJobPoll;
   for (size_t polls = 0;; polls++) {
-    for (const std::string& each : base::texts(job, "Warnings")) {
+    for (const std::string& each : job.warnings) {
       if (std::ranges::find(shownWarnings, each) != shownWarnings.end()) continue;
       shownWarnings.push_back(each);
       printWarnings(context, {each});
     }
-    const std::string progress = printable(textOf(job, "Progress"));
+    const std::string progress = printable(job.progress);
     if (!progress.empty() && std::exchange(shownProgress, progress) != progress)
       context.err << progress << std::endl;
-    if (base::text(job, "State") != "running") return job;
+    if (job.state != "running") return job;
     if (polls == pollsBeforeJobHint)
       context.err << "The job continues if you interrupt this command. To stop it, run \"docker "
                   << "drover job cancel " << printable(id) << "\"." << std::endl;
     std::this_thread::sleep_for(pause);
     pause = std::min(pause + firstJobPoll, slowestJobPoll);
-    pollJob(context.client, id).Swap(job);
+    job = pollJob(context.client, id);
   }
 }
 
 int inspectJob(Context& context) {
-  const rapidjson::Document job = context.client.get(jobPath(context.operands[0]));
-  if (printedAsJson(context, job)) return exitSuccess;
-  Rows rows;
-  for (const char* name : {"ID", "Kind", "Volume", "State", "Progress", "Result", "Error"}) {
-    const std::string text = printable(textOf(job, name));
-    if (!text.empty()) rows.push_back({std::string(name) + ":", text});
-  }
-  for (const std::string& each : base::texts(job, "Warnings"))
-    rows.push_back({"Warning:", printable(each)});
-  context.out << aligned(rows);
+  const auto job = context.client.get<api::Job>(jobPath(context.operands[0]));
+  Rows rows{{"ID", job.id},       {"Kind", job.kind},         {"Volume", job.volume},
+            {"State", job.state}, {"Progress", job.progress}, {"Result", job.result},
+            {"Error", job.error}};
+  for (const std::string& each : job.warnings) rows.push_back({"Warning", each});
+  printDetails(context, job.sent, std::move(rows));
   return exitSuccess;
 }
 
@@ -85,20 +83,20 @@ std::vector<Option> jobOptions(std::initializer_list<Option> more) {
 }
 
 int runJob(Context& context, std::string target, std::string body) {
-  rapidjson::Document started = context.client.post(std::move(target), std::move(body));
-  const std::string id = printable(textOf(started, "ID"));
+  auto started = context.client.post<api::Job>(std::move(target), std::move(body));
+  const std::string id = printable(started.id);
   if (id.empty()) throw std::runtime_error("the daemon's response does not describe a job");
   if (context.has("detach")) {
-    printWarnings(context, base::texts(started, "Warnings"));
-    if (!printedAsJson(context, started)) context.out << id << "\n";
+    printWarnings(context, started.warnings);
+    if (!printedAsJson(context, started.sent)) context.out << id << "\n";
     return exitSuccess;
   }
-  const rapidjson::Document job = followJob(context, std::move(started));
-  const bool isPrinted = printedAsJson(context, job);
-  const std::string state = textOf(job, "State"), error = textOf(job, "Error");
-  if (state != "done")
-    throw std::runtime_error(printable(error.empty() ? "job " + id + ": " + state : error));
-  std::istringstream result(isPrinted ? "" : textOf(job, "Result"));
+  const Reply<api::Job> job = followJob(context, std::move(started));
+  const bool isPrinted = printedAsJson(context, job.sent);
+  if (job.state != "done")
+    throw std::runtime_error(
+        printable(job.error.empty() ? "job " + id + ": " + job.state : job.error));
+  std::istringstream result(isPrinted ? "" : job.result);
   for (std::string line; std::getline(result, line);) context.out << printable(line) << "\n";
   return exitSuccess;
 }

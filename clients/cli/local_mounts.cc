@@ -66,15 +66,15 @@ class LocalMounts {
     const Response first = context.client.send(request);
     // An earlier release forbids a member any route that it does not know.
     if (first.head.status() == 404 || first.head.status() == 403) return false;
-    Words missing =
-        base::texts(base::parseJson(first.head.status() == 200 ? first.body
-                                                               : context.client.call(request).body),
-                    "Missing");
+    const auto ask = [&] { return context.client.call<api::MissingObjects>(request).missing; };
+    Words missing = first.head.status() == 200
+                        ? base::decodeJson<api::MissingObjects>(base::parseJson(first.body)).missing
+                        : ask();
     if (missing.empty()) return true;
     const Progress progress(context, "Sending the mounted files");
     for (std::set<std::string> sent; !missing.empty();) {
       request.body = packOf(missing, sent);
-      missing = base::texts(base::parseJson(context.client.call(request).body), "Missing");
+      missing = ask();
     }
     return true;
   }
@@ -151,8 +151,8 @@ bool isExcluded(const std::string& path, const Words& excluded) {
                              [&](auto& each) { return docker::pathBelow(path, each).has_value(); });
 }
 
-bool writeLocalMounts(Context& context, const std::string& stack, const std::string& directory,
-                      const std::vector<std::string>& paths, base::JsonWriter& json) {
+bool addLocalMounts(Context& context, const std::string& stack, const std::string& directory,
+                    const std::vector<std::string>& paths, api::Deploy& deploy) {
   if (paths.empty()) return true;
   LocalMounts mounts(excludedPaths(context));
   std::map<std::string, std::string> listings, errors;
@@ -176,8 +176,7 @@ bool writeLocalMounts(Context& context, const std::string& stack, const std::str
     if (!mounts.send(context, stack, Words(hashes.begin(), end))) return false;
     hashes.erase(hashes.begin(), end);
   } while (!hashes.empty());
-  json.object("Mounts").member("Directory", directory);
-  json.members("Listings", listings).members("Errors", errors).endObject();
+  deploy.mounts = {directory, std::move(listings), std::move(errors)};
   return true;
 }
 

@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "clients/api/stacks.h"
 #include "clients/cli/output.h"
 
 namespace cli {
@@ -14,11 +15,11 @@ Words excludedPaths(const Context& context);
 // Returns whether an absolute path is one of those, or is below one.
 bool isExcluded(const std::string& path, const Words& excluded);
 
-// Writes the member Mounts into the open object. `directory` is the project's, and `paths` are
+// Sends the files, and sets the mounts of `deploy`. `directory` is the project's, and `paths` are
 // those that its Compose files mount; all are absolute. No other file is read, whatever the server
-// asks for. Returns false, and writes nothing, if the server is of a release that cannot receive
+// asks for. Returns false, and sets nothing, if the server is of a release that cannot receive
 // them.
-bool writeLocalMounts(Context& context, const std::string& stack, const std::string& directory,
-                      const std::vector<std::string>& paths, base::JsonWriter& json);
+bool addLocalMounts(Context& context, const std::string& stack, const std::string& directory,
+                    const std::vector<std::string>& paths, api::Deploy& deploy);
 
 }  // namespace cli

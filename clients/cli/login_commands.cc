@@ -4,6 +4,8 @@
 #include <ostream>
 #include <system_error>
 
+#include "clients/api/access.h"
+#include "clients/api/signin.h"
 #include "clients/cli/access.h"
 #include "clients/cli/certificates.h"
 #include "clients/cli/login_contexts.h"
@@ -70,15 +72,15 @@ int logIn(Context& context) {
   const SignInRequest request = signInRequest(context, key);
   // A link works once, so problems with the directory must show before it is used.
   if (context.has("out")) prepareCertificateDirectory(requiredOption(context, "out"));
-  const rapidjson::Document result = signIn(context, request);
-  const std::string user = printable(textOf(result, "User"));
+  const api::SignedIn result = signIn(context, request);
+  const std::string user = printable(cellText(result.user));
   std::vector<ClientCertificate> issued;
-  for (const Json& each : base::elements(result, "Certificates"))
+  for (const auto& each : result.certificates.value_or(std::vector<api::ClientCertificate>()))
     issued.push_back(clientCertificateOf(each, key.key));
   std::ranges::sort(issued, {}, &ClientCertificate::environment);
   if (issued.empty())
     throw std::runtime_error(user + " has no role in any environment; ask an owner for one");
-  context.err << "Logged in as " << user << " until " << dateField("Expires")(result) << ".\n";
+  context.err << "Logged in as " << user << " until " << dateText(result.expires) << ".\n";
   Words names;
   for (const ClientCertificate& certificate : issued) {
     if (context.has("out")) {
@@ -101,7 +103,8 @@ int logOutOfContext(Context& context, const std::string& name) {
   endpoint.docker.insert(endpoint.docker.end(), {"--context", name});
   int status = exitSuccess;
   try {
-    status = reportUnreachable(context, Client(endpoint).post(accessPath("logout")));
+    status =
+        reportUnreachable(context, Client(endpoint).post<api::Revocation>(accessPath("logout")));
   } catch (const std::runtime_error& error) {
     const auto* refusal = dynamic_cast<const ApiError*>(&error);
     if (!refusal || refusal->status != 403) {
@@ -118,12 +121,12 @@ int logOutOfContext(Context& context, const std::string& name) {
 
 // For the files of --out. An admin certificate must not be revoked by accident.
 int logOutOfCertificate(Context& context) {
-  const rapidjson::Document self = context.client.get(accessPath("whoami"));
-  if (base::text(base::child(self, "Credential"), "Kind") != "certificate")
+  const auto self = context.client.get<api::Identity>(accessPath("whoami"));
+  if (self.credential.kind != "certificate")
     throw std::runtime_error(
         "the Docker context is not from a login; run: docker --context NAME drover logout");
-  const rapidjson::Document done = context.client.post(accessPath("logout"));
-  context.err << "Revoked the certificate of " << printable(textOf(self, "Name")) << ".\n";
+  const auto done = context.client.post<api::Revocation>(accessPath("logout"));
+  context.err << "Revoked the certificate of " << printable(self.name) << ".\n";
   return reportUnreachable(context, done);
 }
 
@@ -141,47 +144,37 @@ int logOut(Context& context) {
   return status;
 }
 
-std::string credentialText(const Json& self) {
-  const Json& credential = base::child(self, "Credential");
-  const std::string id = textOf(credential, "ID");
-  return textOf(credential, "Kind") + (id.empty() ? "" : " " + id);
-}
-
-std::string environmentRoles(const Json& self) {
-  Words roles;
-  for (const Json& each : base::elements(self, "Environments"))
-    roles.push_back(textOf(each, "Name").append("=").append(textOf(each, "Role")));
-  return joined(roles);
-}
-
 int showSelf(Context& context) {
   useEnvironment(context);
-  printDetails(
-      context, context.client.get(accessPath("whoami")),
-      {{"User", field("Name")},
-       {"Environment", field("Environment")},
-       {"Role", field("Role")},
-       {"Permissions", field("Permissions")},
-       {"Valid for", environmentRoles},
-       {"Credential", credentialText},
-       {"Expires",
-        [](const Json& self) { return dateField("Expires")(base::child(self, "Credential")); }},
-       {"Login URL", field("WebURL")},
-       {"CA hash", field("CAHash")}});
+  const auto self = context.client.get<api::Identity>(accessPath("whoami"));
+  const auto& [id, kind, expires] = self.credential;
+  Words roles;
+  for (const api::OpenEnvironment& each : self.environments)
+    roles.push_back(each.name + "=" + each.role);
+  printDetails(context, self.sent,
+               {{"User", self.name},
+                {"Environment", self.environment},
+                {"Role", self.role},
+                {"Permissions", joined(self.permissions)},
+                {"Valid for", joined(roles)},
+                {"Credential", kind + (id.empty() ? "" : " " + id)},
+                {"Expires", dateText(expires)},
+                {"Login URL", self.webUrl},
+                {"CA hash", cellText(self.caHash)}});
   return exitSuccess;
 }
 
 int changePassword(Context& context) {
-  const rapidjson::Document self = context.client.get(accessPath("whoami"));
-  if (!base::isTrue(self, "HasPassword"))
-    throw std::runtime_error(printable(textOf(self, "Name")) +
+  const auto self = context.client.get<api::Identity>(accessPath("whoami"));
+  if (!self.hasPassword)
+    throw std::runtime_error(printable(self.name) +
                              " has no password in this cluster; to replace a user's password, run "
                              "\"docker drover user reset\"");
   context.client.disconnect();  // the server would close it while the user types
-  base::JsonWriter json;
-  json.object().member("Current", readPassword(context, "Current password: "));
-  json.member("New", readNewPassword(context, "New password: ")).endObject();
-  const rapidjson::Document done = context.client.post(accessPath("password"), json.text());
+  const api::PasswordChange change{readPassword(context, "Current password: "),
+                                   readNewPassword(context, "New password: ")};
+  const auto done =
+      context.client.post<api::Revocation>(accessPath("password"), base::encodeRequest(change));
   context.err << "Changed the password, and revoked all your credentials. To continue, run: "
                  "docker drover login\n";
   return reportUnreachable(context, done);

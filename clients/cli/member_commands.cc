@@ -2,6 +2,8 @@
 
 #include <ostream>
 
+#include "clients/api/access.h"
+#include "clients/api/signin.h"
 #include "clients/cli/access.h"
 
 namespace cli {
@@ -12,43 +14,42 @@ int addMember(Context& context) {
   if (role == "admin" && context.has("env"))
     throw UsageError("--role admin applies to the whole cluster, so it takes no --env");
   const std::string environment = role == "admin" ? "" : chosenEnvironment(context);
-  base::JsonWriter json;
-  json.object().member("Subject", context.operands[0]).member("Environment", environment);
-  json.member("Role", role).endObject();
-  const rapidjson::Document added = context.client.post(accessPath("members"), json.text());
-  if (!printedAsJson(context, added))
-    context.out << printable(textOf(added, "Subject") + " has the role " + role + " in " +
+  const api::NewMember asked{context.operands[0], environment, role};
+  const auto added =
+      context.client.post<api::AddedMember>(accessPath("members"), base::encodeRequest(asked));
+  if (!printedAsJson(context, added.sent))
+    context.out << printable(added.subject + " has the role " + role + " in " +
                              (environment.empty() ? "the whole cluster" : environment))
                 << "\n";
-  const std::string effective = textOf(added, "EffectiveRole");
+  const std::string effective = cellText(added.effectiveRole);
   if (!effective.empty() && effective != role)
-    context.err << printable("WARNING: " + textOf(added, "Subject") + " is still " + effective +
+    context.err << printable("WARNING: " + added.subject + " is still " + effective +
                              " through another role binding; see \"docker drover member ls\"")
                 << "\n";
   return reportUnreachable(context, added);
 }
 
 int listMembers(Context& context) {
-  const rapidjson::Document all = listInEnvironment(context, "members");
+  const auto all = context.client.get<std::vector<api::Member>>(listPath(context, "members"));
   printList(
-      context, base::elements(all),
-      {{"ID", field("ID")},
-       {"SUBJECT", field("Subject")},
-       {"ENVIRONMENT", field("Environment")},
-       {"ROLE", field("Role")},
-       {"STATUS",
-        [](const Json& each) { return base::isTrue(each, "Pending") ? "pending" : "active"; }},
-       {"ADDED BY", field("CreatedBy")}});
+      context, all.items(),
+      {{"ID", &api::Member::id},
+       {"SUBJECT", &api::Member::subject},
+       {"ENVIRONMENT", &api::Member::environment},
+       {"ROLE", &api::Member::role},
+       {"STATUS", [](const api::Member& each) { return each.isPending ? "pending" : "active"; }},
+       {"ADDED BY", &api::Member::createdBy}});
   return exitSuccess;
 }
 
 // `environment` is empty for the role admin.
-std::string bindingOf(const Json& all, const std::string& subject, const std::string& environment) {
+std::string bindingOf(const std::vector<api::Member>& all, const std::string& subject,
+                      const std::string& environment) {
   Words others;
-  for (const Json& each : base::elements(all)) {
-    if (base::text(each, "Subject") != subject) continue;
-    const std::string place = textOf(each, "Environment");
-    if (place == environment) return textOf(each, "ID");
+  for (const api::Member& each : all) {
+    if (each.subject != subject) continue;
+    const std::string place = each.environment;
+    if (place == environment) return each.id;
     others.push_back(place.empty() ? "--admin" : "--env " + place);
   }
   throw ApiError(
@@ -60,7 +61,7 @@ int removeMembers(Context& context) {
   if (context.has("admin") && context.has("env"))
     throw UsageError("--admin and --env exclude each other");
   const std::string environment = context.has("admin") ? "" : chosenEnvironment(context);
-  const rapidjson::Document all = context.client.get(accessPath("members"));
+  const auto all = context.client.get<std::vector<api::Member>>(accessPath("members"));
   return revokeEach(context, [&](const std::string& name) {
     const bool isSubject = name.find(':') != name.npos;
     const std::optional<std::string> id =
@@ -73,33 +74,34 @@ int removeMembers(Context& context) {
 }
 
 int createInvitation(Context& context) {
-  base::JsonWriter json;
-  json.object().member("Role", requiredOption(context, "role"));
-  json.member("Environment", chosenEnvironment(context));
-  json.member("ValidFor", context.value("valid-for", "72h")).endObject();
-  const rapidjson::Document created = context.client.post(accessPath("invitations"), json.text());
-  if (printedAsJson(context, created)) return exitSuccess;
-  context.out << printable(textOf(created, "Link")) << "\n";
-  context.err << "This link gives one person the role " << printable(textOf(created, "Role"))
-              << " in " << printable(textOf(created, "Environment")) << ". It works until "
-              << dateField("Expires")(created)
+  const std::string role = requiredOption(context, "role");
+  const api::NewInvitation asked{chosenEnvironment(context), role,
+                                 context.value("valid-for", "72h")};
+  const auto created =
+      context.client.post<api::Invitation>(accessPath("invitations"), base::encodeRequest(asked));
+  if (printedAsJson(context, created.sent)) return exitSuccess;
+  context.out << printable(cellText(created.link)) << "\n";
+  context.err << "This link gives one person the role " << printable(created.role) << " in "
+              << printable(created.environment) << ". It works until " << dateText(created.expires)
               << ", in a browser or with: docker drover login 'LINK'\n";
   return exitSuccess;
 }
 
 int listInvitations(Context& context) {
-  const rapidjson::Document all = listInEnvironment(context, "invitations");
-  printList(context, base::elements(all),
-            {{"ID", field("ID")},
-             {"ENVIRONMENT", field("Environment")},
-             {"ROLE", field("Role")},
-             {"CREATED BY", field("CreatedBy")},
-             {"EXPIRES", dateField("Expires")}});
+  const auto all =
+      context.client.get<std::vector<api::Invitation>>(listPath(context, "invitations"));
+  printList(context, all.items(),
+            {{"ID", &api::Invitation::id},
+             {"ENVIRONMENT", &api::Invitation::environment},
+             {"ROLE", &api::Invitation::role},
+             {"CREATED BY", &api::Invitation::createdBy},
+             {"EXPIRES", dateField(&api::Invitation::expires)}});
   return exitSuccess;
 }
 
 int removeInvitations(Context& context) {
-  const rapidjson::Document all = listInEnvironment(context, "invitations");
+  const auto all =
+      context.client.get<std::vector<api::Invitation>>(listPath(context, "invitations"));
   return revokeEach(context, [&](const std::string& id) {
     return Request{"DELETE", accessPath("invitations", idStartingWith(all, id).value_or(id))};
   });

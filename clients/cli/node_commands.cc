@@ -6,6 +6,7 @@
 #include <ostream>
 
 #include "base/command.h"
+#include "clients/api/nodes.h"
 #include "clients/cli/installer.h"
 #include "clients/cli/nodes.h"
 
@@ -110,17 +111,17 @@ int addNodes(Context& context) {
   for (const std::string& each : context.operands) hosts.emplace_back(each);
   checkNames(context, hosts);
 
-  const rapidjson::Document token = createJoinToken(
-      context.client, "1h", static_cast<int64_t>(hosts.size()), context.values("label"));
+  const api::IssuedJoinToken token =
+      createJoinToken(context.client, "1h", hosts.size(), context.values("label"));
   auto install = [&](SshHost& host, const Words& more) {
     Words arguments = argumentsFor(context, host);
     for (const Words& each : {joinArguments(token), more})
       arguments.insert(arguments.end(), each.begin(), each.end());
-    host.install(arguments, {{"--token-file", textOf(token, "Token")}});
+    host.install(arguments, {{"--token-file", token.token}});
   };
   auto revoke = [&] {
     context.client.disconnect();  // it may have been idle for longer than droverd allows
-    context.client.send({"DELETE", "/drover/join-tokens/" + textOf(token, "ID")});
+    context.client.send({"DELETE", "/drover/join-tokens/" + token.id});
   };
   try {
     // No host is changed until all of them have passed the checks.
@@ -147,34 +148,27 @@ int printJoinCommand(Context& context) {
     if (context.has(option))
       arguments.insert(arguments.end(), {std::string("--") + option, context.value(option)});
   }
-  const rapidjson::Document token =
+  const api::IssuedJoinToken token =
       createJoinToken(context.client, context.value("valid-for", "1h"),
-                      numberOption(context, "uses", 1), context.values("label"));
+                      givenCount(context, "uses").value_or(1), context.values("label"));
   for (std::string& each : joinArguments(token)) arguments.push_back(std::move(each));
-  const std::string text = format == "sh" ? joinScript(arguments, textOf(token, "Token"))
-                                          : joinUserData(arguments, textOf(token, "Token"));
+  const std::string text =
+      format == "sh" ? joinScript(arguments, token.token) : joinUserData(arguments, token.token);
   context.out << text;
   if (format != "sh" && text.size() > 16 * 1024)
     context.err << "Warning: some providers accept only 16 KiB of user data. If yours does, "
                    "compress it with gzip, which cloud-init reads too.\n";
-  context.err << "The join token in this output expires at "
-              << dateOf(base::number(token, "Expires")) << ".\n";
+  context.err << "The join token in this output expires at " << dateOf(token.expires) << ".\n";
   return exitSuccess;
 }
 
 int listTokens(Context& context) {
-  const rapidjson::Document tokens = context.client.get("/drover/join-tokens");
-  auto labels = [](const Json& token) {
-    Words pairs;
-    for (const auto& [key, value] : base::textMap(token, "Labels"))
-      pairs.push_back(joined({key, value}, "="));
-    return joined(pairs);
-  };
-  printList(context, base::elements(tokens),
-            {{"ID", field("ID")},
-             {"EXPIRES", [](const Json& token) { return dateOf(base::number(token, "Expires")); }},
-             {"USES", field("UsesLeft")},
-             {"LABELS", labels}});
+  const auto tokens = context.client.get<std::vector<api::JoinToken>>("/drover/join-tokens");
+  printList(context, tokens.items(),
+            {{"ID", &api::JoinToken::id},
+             {"EXPIRES", [](const api::JoinToken& token) { return dateOf(token.expires); }},
+             {"USES", &api::JoinToken::usesLeft},
+             {"LABELS", &api::JoinToken::labels}});
   return exitSuccess;
 }
 
@@ -187,15 +181,13 @@ int revokeTokens(Context& context) {
 }
 
 int setAddress(Context& context) {
-  base::JsonWriter json;
-  json.object().member("Address", context.operands.empty() ? "" : context.operands[0]);
-  json.member("DataPathAddr", context.value("data-path-addr"));
-  json.members("Peers", context.values("peer")).member("Force", context.has("force"));
-  const rapidjson::Document set =
-      context.client.post("/drover/node/address", json.endObject().text());
-  context.out << textOf(set, "Address") << "\n";
-  if (!textOf(set, "DataPathAddr").empty())
-    context.err << "Container traffic uses " << textOf(set, "DataPathAddr") << "\n";
+  const api::AddressChange change{context.operands.empty() ? "" : context.operands[0],
+                                  context.value("data-path-addr"), context.values("peer"),
+                                  context.has("force")};
+  const auto set =
+      context.client.post<api::NodeAddresses>("/drover/node/address", base::encodeRequest(change));
+  context.out << set.address << "\n";
+  if (!set.dataPath.empty()) context.err << "Container traffic uses " << set.dataPath << "\n";
   for (const NodeEntry& each : listNodes(context.client)) {
     if (!each.isReady)
       context.err << "Warning: node " << printable(each.name) << " is not reachable at "

@@ -4,6 +4,7 @@
 #include <list>
 #include <ostream>
 
+#include "clients/api/diagnosis.h"
 #include "clients/cli/nodes.h"
 
 namespace cli {
@@ -34,8 +35,9 @@ std::vector<NodeEntry> upgradeOrder(Context& context) {
   const std::vector<NodeEntry> nodes = listNodes(context.client, context.value("user"));
   std::vector<NodeEntry> chosen = context.operands.empty() ? nodes : std::vector<NodeEntry>();
   for (const std::string& each : context.operands) chosen.push_back(nodeNamed(nodes, each));
+  const Response report = context.client.send({"GET", "/drover/doctor"});
   const std::string leader =
-      textOf(base::parseJson(context.client.send({"GET", "/drover/doctor"}).body), "Leader");
+      base::decodeJson<api::DoctorReport>(base::parseJson(report.body)).leader;
   std::stable_partition(chosen.begin(), chosen.end(),
                         [&](const NodeEntry& each) { return each.name != leader; });
   return chosen;

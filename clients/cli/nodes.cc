@@ -87,18 +87,16 @@ Words installerArguments(const Context& context) {
   return arguments;
 }
 
-rapidjson::Document createJoinToken(Client& client, const std::string& validFor, int64_t uses,
-                                    const Words& labels) {
-  std::map<std::string, std::string> pairs;
-  for (const std::string& each : labels) pairs.insert(splitPair(each));
-  base::JsonWriter json;
-  json.object().member("ValidFor", validFor).member("Uses", uses).members("Labels", pairs);
-  return client.post("/drover/join-tokens", json.endObject().text());
+api::IssuedJoinToken createJoinToken(Client& client, const std::string& validFor, uint64_t uses,
+                                     const Words& labels) {
+  api::NewJoinToken asked{validFor, uses, {}};
+  for (const std::string& each : labels) asked.labels.insert(splitPair(each));
+  return client.post<api::IssuedJoinToken>("/drover/join-tokens", base::encodeRequest(asked));
 }
 
-Words joinArguments(const Json& token) {
+Words joinArguments(const api::IssuedJoinToken& token) {
   Words arguments;
-  for (const std::string& each : base::texts(token, "Addresses")) {
+  for (const std::string& each : token.addresses) {
     if (arguments.size() < 2 * maxJoinAddresses)
       arguments.insert(arguments.end(), {"--join", each});
   }

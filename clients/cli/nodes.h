@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "clients/api/nodes.h"
 #include "clients/cli/output.h"
 #include "clients/cli/ssh_host.h"
 
@@ -42,10 +43,10 @@ Package packageOf(const Context& context);
 Words installerArguments(const Context& context);
 
 // Creates a limited join token.
-rapidjson::Document createJoinToken(Client& client, const std::string& validFor, int64_t uses,
-                                    const Words& labels);
+api::IssuedJoinToken createJoinToken(Client& client, const std::string& validFor, uint64_t uses,
+                                     const Words& labels);
 // Returns --join for the first few nodes that the token names.
-Words joinArguments(const Json& token);
+Words joinArguments(const api::IssuedJoinToken& token);
 
 // Commands in files of their own.
 int removeNode(Context& context);

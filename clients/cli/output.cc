@@ -11,9 +11,9 @@ namespace {
 
 // As in Docker, values of one key are alternatives, and different keys must all match.
 std::map<size_t, Words> filtersByColumn(const Context& context,
-                                        const std::vector<Column>& columns) {
+                                        const std::vector<Heading>& columns) {
   Words keys;
-  for (const Column& each : columns) keys.push_back(base::lowered(each.header));
+  for (const Heading& each : columns) keys.push_back(base::lowered(each.header));
   std::map<size_t, Words> filters;
   for (const std::string& each : context.values("filter")) {
     auto [key, value] = splitPair(each);
@@ -43,17 +43,43 @@ std::string textOf(const Json& item, const char* name) {
   return value.IsArray() ? joined(base::texts(item, name)) : std::string(base::text(item, name));
 }
 
-std::function<std::string(const Json&)> field(const char* name) {
-  return [name](const Json& item) { return textOf(item, name); };
+std::string cellText(std::string text) {
+  return text;
 }
 
-void printList(Context& context, std::span<const Json> items, const std::vector<Column>& columns) {
-  const std::map<size_t, Words> filters = filtersByColumn(context, columns);
-  Rows rows(1);
-  for (const Column& each : columns) rows.front().push_back(each.header);
-  for (const Json& item : items) {
-    Words row;
-    for (const Column& each : columns) row.push_back(printable(each.text(item)));
+std::string cellText(const char* text) {
+  return text;
+}
+
+std::string cellText(bool isTrue) {
+  return isTrue ? "yes" : "no";
+}
+
+std::string cellText(int64_t number) {
+  return std::to_string(number);
+}
+
+std::string cellText(uint64_t number) {
+  return std::to_string(number);
+}
+
+std::string cellText(const Words& words) {
+  return joined(words);
+}
+
+std::string cellText(const std::map<std::string, std::string>& pairs) {
+  Words all;
+  for (const auto& [key, value] : pairs) all.emplace_back(key).append("=").append(value);
+  return joined(all);
+}
+
+void printRows(Context& context, const std::vector<Heading>& headings, std::vector<ListRow> rows) {
+  const std::map<size_t, Words> filters = filtersByColumn(context, headings);
+  Rows table(1);
+  for (const Heading& each : headings) table.front().push_back(each.header);
+  for (ListRow& item : rows) {
+    Words& row = item.cells;
+    for (std::string& cell : row) cell = printable(cell);
     const bool passes = std::ranges::all_of(filters, [&](const auto& filter) {
       return std::ranges::any_of(filter.second, [&](const std::string& text) {
         return row[filter.first].find(text) != text.npos;
@@ -62,20 +88,30 @@ void printList(Context& context, std::span<const Json> items, const std::vector<
     if (!passes) continue;
     if (context.has("quiet")) {
       context.out << row.front() << "\n";
-    } else if (!printedAsJson(context, item)) {
+    } else if (!printedAsJson(context, *item.sent)) {
       for (size_t i = 0; i < row.size() && !context.has("no-trunc"); i++)
-        row[i] =
-            columns[i].header == "ID" ? row[i].substr(0, 12) : truncated(row[i], columns[i].width);
-      rows.push_back(std::move(row));
+        row[i] = headings[i].header == "ID" ? row[i].substr(0, 12)
+                                            : truncated(row[i], headings[i].width);
+      table.push_back(std::move(row));
     }
   }
-  if (!context.has("quiet") && context.value("format") != "json") context.out << aligned(rows);
+  if (!context.has("quiet") && context.value("format") != "json") context.out << aligned(table);
 }
 
 bool printedAsJson(Context& context, const Json& value) {
   if (context.value("format") != "json") return false;
   context.out << base::JsonWriter().value(value).text() << "\n";
   return true;
+}
+
+std::string detailsText(Rows rows) {
+  std::erase_if(rows, [](const Words& row) { return row[1].empty(); });
+  for (Words& row : rows) row = {row[0] + ":", printable(row[1])};
+  return aligned(rows);
+}
+
+void printDetails(Context& context, const Json& sent, Rows rows) {
+  if (!printedAsJson(context, sent)) context.out << detailsText(std::move(rows));
 }
 
 void printWarnings(Context& context, const Words& warnings) {
@@ -136,10 +172,26 @@ std::optional<int64_t> parseInteger(std::string_view text) {
 }
 
 int64_t numberOption(const Context& context, const std::string& name, int64_t otherwise) {
-  if (!context.has(name)) return otherwise;
+  return givenNumber(context, name).value_or(otherwise);
+}
+
+std::optional<std::string> givenText(const Context& context, const std::string& name) {
+  if (!context.has(name)) return std::nullopt;
+  return context.value(name);
+}
+
+std::optional<int64_t> givenNumber(const Context& context, const std::string& name) {
+  if (!context.has(name)) return std::nullopt;
   const std::optional<int64_t> number = parseInteger(context.value(name));
   if (!number) throw UsageError("--" + name + " must be a whole number");
-  return *number;
+  return number;
+}
+
+std::optional<uint64_t> givenCount(const Context& context, const std::string& name) {
+  const std::optional<int64_t> number = givenNumber(context, name);
+  if (!number) return std::nullopt;
+  if (*number < 0) throw UsageError("--" + name + " must not be negative");
+  return static_cast<uint64_t>(*number);
 }
 
 std::pair<std::string, std::string> splitPair(const std::string& text) {

@@ -2,6 +2,7 @@
 
 #include <ostream>
 
+#include "clients/api/placement.h"
 #include "clients/cli/output.h"
 #include "clients/cli/private_socket.h"
 
@@ -47,50 +48,49 @@ int explain(Context& context) {
   if (!captured) throw std::runtime_error(output.text());
 
   const size_t query = std::min(captured->target.find('?'), captured->target.size());
-  const rapidjson::Document placement =
-      context.client.post("/drover/placement" + captured->target.substr(query), captured->body);
-  const std::span<const Json> candidates = base::elements(placement, "Candidates");
-  if (!printedAsJson(context, placement)) {
+  const auto placement = context.client.post<api::Placement>(
+      "/drover/placement" + captured->target.substr(query), captured->body);
+  if (!printedAsJson(context, placement.sent)) {
     Rows rows{{"NODE", "RESULT", "REASON"}};
-    for (const Json& each : candidates)
-      rows.push_back({printable(textOf(each, "Node")), rows.size() == 1 ? "chosen" : "eligible",
-                      printable(textOf(each, "Reason"))});
-    for (const Json& each : base::elements(placement, "Rejected"))
-      rows.push_back({printable(textOf(each, "Node")), "rejected",
-                      printable(textOf(each, "Filter") + ": " + textOf(each, "Reason"))});
+    for (const api::EligibleNode& each : placement.candidates)
+      rows.push_back(
+          {printable(each.node), rows.size() == 1 ? "chosen" : "eligible", printable(each.reason)});
+    for (const api::RejectedNode& each : placement.rejected)
+      rows.push_back(
+          {printable(each.node), "rejected", printable(each.filter + ": " + each.reason)});
     context.out << aligned(rows);
-    printWarnings(context, base::texts(placement, "Warnings"));
+    printWarnings(context, placement.warnings);
   }
-  return candidates.empty() ? exitFailure : exitSuccess;
+  return placement.candidates.empty() ? exitFailure : exitSuccess;
 }
 
 int heal(Context& context) {
-  const rapidjson::Document forecast =
-      context.client.post("/drover/heal?dry-run&node=" + escaped(context.value("node")));
-  auto to = [](const Json& each) { return textOf(each, "To").empty() ? "-" : textOf(each, "To"); };
-  printList(context, base::elements(forecast, "Containers"),
-            {{"NAME", field("Name")},
-             {"FROM", field("From")},
+  const auto forecast = context.client.post<api::FailoverPlan>("/drover/heal?dry-run&node=" +
+                                                               escaped(context.value("node")));
+  auto to = [](const api::Move& each) { return each.to.empty() ? "-" : each.to; };
+  printList(context, forecast.items(forecast.containers),
+            {{"NAME", &api::Move::name},
+             {"FROM", &api::Move::from},
              {"TO", to},
-             {"REASON", field("Reason"), 90}});
+             {"REASON", &api::Move::reason, 90}});
   if (!context.has("dry-run"))
     context.err << "Nothing was moved: failover starts by itself when a node is lost.\n";
   return exitSuccess;
 }
 
-void printMoves(Context& context, std::span<const Json> moves) {
+void printMoves(Context& context, const std::vector<Item<api::Move>>& moves) {
   printList(context, moves,
-            {{"NAME", field("Name")},
-             {"FROM", field("From")},
-             {"TO", field("To")},
-             {"REASON", field("Reason"), 90}});
+            {{"NAME", &api::Move::name},
+             {"FROM", &api::Move::from},
+             {"TO", &api::Move::to},
+             {"REASON", &api::Move::reason, 90}});
 }
 
 // Every rebalance begins with a dry run, because an older server would ignore the query of the
 // rebalance itself and move containers without the label.
-rapidjson::Document planRebalance(Context& context, const std::string& target) {
+Reply<api::RebalancePlan> planRebalance(Context& context, const std::string& target) {
   try {
-    return context.client.get(target);
+    return context.client.get<api::RebalancePlan>(target);
   } catch (const ApiError& error) {
     if (error.status != 404) throw;
     throw std::runtime_error(
@@ -100,14 +100,13 @@ rapidjson::Document planRebalance(Context& context, const std::string& target) {
 }
 
 // Asks before containers without the label move. Returns the IDs of the planned containers.
-Words confirmedContainers(Context& context, std::span<const Json> planned) {
+Words confirmedContainers(Context& context, std::span<const api::Move> planned) {
   Words ids;
   Rows unlabeled{{"NAME", "FROM", "TO"}};
-  for (const Json& each : planned) {
-    ids.push_back(textOf(each, "Id"));
-    if (base::child(each, "Labeled").IsTrue()) continue;
-    unlabeled.push_back({printable(textOf(each, "Name")), printable(textOf(each, "From")),
-                         printable(textOf(each, "To"))});
+  for (const api::Move& each : planned) {
+    ids.push_back(each.id);
+    if (each.isLabeled == true) continue;
+    unlabeled.push_back({printable(each.name), printable(each.from), printable(each.to)});
   }
   if (unlabeled.size() == 1 || context.has("force")) return ids;
   context.err << aligned(unlabeled);
@@ -119,31 +118,26 @@ Words confirmedContainers(Context& context, std::span<const Json> planned) {
 
 int rebalance(Context& context) {
   std::string target = context.has("all") ? "/drover/rebalance?all=1" : "/drover/rebalance";
-  const rapidjson::Document plan = planRebalance(context, target);
-  for (const Json& each : base::elements(plan, "Skipped"))
-    context.err << printable(textOf(each, "Name") + " stays on " + textOf(each, "Node") + ": " +
-                             textOf(each, "Reason"))
-                << "\n";
-  const std::span<const Json> planned = base::elements(plan, "Planned");
-  if (planned.empty() && !context.has("all"))
+  const auto plan = planRebalance(context, target);
+  for (const api::PinnedContainer& each : plan.skipped)
+    context.err << printable(each.name + " stays on " + each.node + ": " + each.reason) << "\n";
+  if (plan.planned.empty() && !context.has("all"))
     context.err << "No container labeled io.drover.rebalance=true needs to move; --all also "
                    "considers containers without the label.\n";
   if (context.has("dry-run")) {
-    printMoves(context, planned);
+    printMoves(context, plan.items(plan.planned));
     return exitSuccess;
   }
   if (context.has("all"))
-    target += "&containers=" + escaped(joined(confirmedContainers(context, planned), ","));
-  rapidjson::Document result;
-  {
+    target += "&containers=" + escaped(joined(confirmedContainers(context, plan.planned), ","));
+  const auto result = [&] {
     const Progress progress(context, "Moving containers");
-    result = context.client.post(target);
-  }
-  printMoves(context, base::elements(result, "Moved"));
-  for (const Json& each : base::elements(result, "Failed"))
-    context.err << printable("cannot move " + textOf(each, "Name") + ": " + textOf(each, "Reason"))
-                << "\n";
-  return base::elements(result, "Failed").empty() ? exitSuccess : exitFailure;
+    return context.client.post<api::RebalanceResult>(target);
+  }();
+  printMoves(context, result.items(result.moved));
+  for (const api::Move& each : result.failed)
+    context.err << printable("cannot move " + each.name + ": " + each.reason) << "\n";
+  return result.failed.empty() ? exitSuccess : exitFailure;
 }
 
 }  // namespace

@@ -5,6 +5,7 @@
 #include <ostream>
 
 #include "base/size.h"
+#include "clients/api/providers.h"
 #include "clients/cli/provider_options.h"
 
 namespace cli {
@@ -27,148 +28,139 @@ uint64_t nanoCpusOption(const Context& context) {
   return static_cast<uint64_t>(std::llround(cpus * 1e9));
 }
 
-void writeInstallOptions(const Context& context, base::JsonWriter& json) {
-  json.object("Install");
-  for (const auto& [option, member] : {std::pair{"package", "Package"},
-                                       {"sha256", "SHA256"},
-                                       {"version", "Version"},
-                                       {"advertise", "Advertise"}}) {
-    if (context.has(option)) json.member(member, context.value(option));
-  }
-  if (context.has("set")) json.members("Settings", context.values("set"));
-  if (context.has("no-docker")) json.member("NoDocker", true);
-  if (context.has("container")) json.member("Container", true);
-  json.endObject();
+api::InstallOptionsChange installOptionsOf(const Context& context) {
+  api::InstallOptionsChange install;
+  install.package = givenText(context, "package");
+  install.sha256 = givenText(context, "sha256");
+  install.version = givenText(context, "version");
+  install.advertise = givenText(context, "advertise");
+  if (context.has("set")) install.settings = context.values("set");
+  if (context.has("no-docker")) install.noDocker = true;
+  if (context.has("container")) install.container = true;
+  return install;
 }
 
-// Writes the members for the options that were given, and ends the object.
-std::string poolBody(const Context& context, base::JsonWriter& json) {
-  writeProviderOptions(context, json);
-  json.object("Labels");
-  for (const std::string& each : context.values("label-rm")) json.raw(each, "null");
-  for (const std::string& each : context.values("label")) {
-    const auto [key, value] = splitPair(each);
-    json.member(key, value);
-  }
-  json.endObject();
-  for (const auto& [option, member] : {std::pair{"min", "Min"}, {"max", "Max"}}) {
-    if (context.has(option)) json.member(member, numberOption(context, option, 0));
-  }
+// Has the members for the options that were given.
+api::PoolSpec poolSpec(const Context& context) {
+  api::PoolSpec spec;
+  static_cast<api::ProviderAccountChange&>(spec) = providerOptions(context);
+  spec.labels = mapChanges(context, "label", "label-rm");
+  spec.min = givenCount(context, "min");
+  spec.max = givenCount(context, "max");
   if (context.has("cpu")) {
     std::string text = context.value("cpu");
     if (text.ends_with('%')) text.pop_back();
     const std::optional<int64_t> percent = parseInteger(text);
-    if (!percent) throw UsageError("--cpu must be a percentage, such as 70");
-    json.member("CPU", *percent);
+    if (!percent || *percent < 0) throw UsageError("--cpu must be a percentage, such as 70");
+    spec.cpu = *percent;
   }
-  if (context.has("cooldown")) json.member("Cooldown", context.value("cooldown"));
-  if (context.has("node-cpus")) json.member("NodeNanoCPUs", nanoCpusOption(context));
+  spec.cooldown = givenText(context, "cooldown");
+  if (context.has("node-cpus")) spec.nodeNanoCpus = nanoCpusOption(context);
   if (context.has("node-memory")) {
     const std::optional<int64_t> bytes = base::parseByteSize(context.value("node-memory"));
     if (!bytes) throw UsageError("--node-memory must be a size, such as 8g");
-    json.member("NodeMemory", *bytes);
+    spec.nodeMemory = *bytes;
   }
-  writeInstallOptions(context, json);
-  return json.endObject().text();
+  spec.install = installOptionsOf(context);
+  return spec;
 }
 
 int createPool(Context& context) {
-  base::JsonWriter json;
-  json.object().member("Name", context.operands[0]);
-  context.client.post(poolRoute, poolBody(context, json));
+  api::PoolSpec spec = poolSpec(context);
+  spec.name = context.operands[0];
+  context.client.post(poolRoute, base::encodeRequest(spec));
   context.out << context.operands[0] << "\n";
   if (!context.has("package") && !context.has("version"))
     printWarnings(context, {"without --package, the hosts' image must have drover installed"});
   return exitSuccess;
 }
 
-int changePool(Context& context, const std::string& body) {
+int changePool(Context& context, const api::PoolSpec& change) {
   for (const std::string& each : context.operands) {
-    context.client.post(poolPath(each) + "/update", body);
+    context.client.post(poolPath(each) + "/update", base::encodeRequest(change));
     context.out << each << "\n";
   }
   return exitSuccess;
 }
 
 int updatePool(Context& context) {
-  base::JsonWriter json;
-  return changePool(context, poolBody(context, json.object()));
+  return changePool(context, poolSpec(context));
+}
+
+template <bool isPaused>
+int setPoolsPaused(Context& context) {
+  api::PoolSpec change;
+  change.isPaused = isPaused;
+  return changePool(context, change);
 }
 
 int listPools(Context& context) {
-  const rapidjson::Document all = context.client.get(poolRoute);
-  const auto nodes = [](const Json& each) {
-    return textOf(each, "Ready") + "/" + textOf(each, "Size");
+  const auto all = context.client.get<std::vector<api::Pool>>(poolRoute);
+  const auto nodes = [](const api::Pool& each) {
+    return cellText(each.ready) + "/" + cellText(each.size);
   };
-  printList(context, base::elements(all),
-            {{"NAME", field("Name")},
-             {"PROVIDER", field("Provider")},
+  printList(context, all.items(),
+            {{"NAME", &api::Pool::name},
+             {"PROVIDER", &api::Pool::provider},
              {"NODES", nodes},
-             {"MIN", field("Min")},
-             {"MAX", field("Max")},
-             {"STATE", field("State")},
-             {"MESSAGE", field("Message"), 100}});
+             {"MIN", &api::Pool::min},
+             {"MAX", &api::Pool::max},
+             {"STATE", &api::Pool::state},
+             {"MESSAGE", &api::Pool::message, 100}});
   return exitSuccess;
 }
 
 int inspectPool(Context& context) {
-  const rapidjson::Document pool = context.client.get(poolPath(context.operands[0]));
-  if (printedAsJson(context, pool)) return exitSuccess;
-  const auto pairs = [&pool](const char* name) {
-    Words all;
-    for (const auto& [key, value] : base::textMap(pool, name))
-      all.emplace_back(key).append("=").append(value);
-    return joined(all);
-  };
-  Rows rows{{"Name:", textOf(pool, "Name")},
-            {"State:", textOf(pool, "State")},
-            {"Message:", textOf(pool, "Message")},
-            {"Size:", textOf(pool, "Size") + " (min " + textOf(pool, "Min") + ", max " +
-                          textOf(pool, "Max") + ")"},
-            {"CPU:", base::number(pool, "CPU") > 0 ? textOf(pool, "CPU") + "%" : ""},
-            {"Cooldown:", textOf(pool, "Cooldown")},
-            {"Provider:", textOf(pool, "Provider")},
-            {"Options:", pairs("Options")},
-            {"Secret:", textOf(pool, "Secret")},
-            {"Labels:", pairs("Labels")}};
-  std::erase_if(rows, [](const Words& row) { return row[1].empty(); });
-  for (Words& row : rows) row[1] = printable(row[1]);
-  context.out << aligned(rows) << "\n";
-  printList(context, base::elements(pool, "Instances"),
-            {{"INSTANCE", field("Name")},
-             {"STATE", field("State")},
-             {"NODE", field("NodeName")},
-             {"ADDRESS", field("Address")},
-             {"MESSAGE", field("Message"), 200}});
+  const auto pool = context.client.get<api::Pool>(poolPath(context.operands[0]));
+  if (printedAsJson(context, pool.sent)) return exitSuccess;
+  const std::string range = " (min " + cellText(pool.min) + ", max " + cellText(pool.max) + ")";
+  context.out << detailsText({{"Name", pool.name},
+                              {"State", pool.state},
+                              {"Message", pool.message},
+                              {"Size", cellText(pool.size) + range},
+                              {"CPU", pool.cpu > 0 ? cellText(pool.cpu) + "%" : ""},
+                              {"Cooldown", pool.cooldown},
+                              {"Provider", pool.provider},
+                              {"Options", cellText(pool.options)},
+                              {"Secret", pool.secret},
+                              {"Labels", cellText(pool.labels)}})
+              << "\n";
+  using Instance = api::PoolInstance;
+  printList(context, pool.items(pool.instances),
+            {{"INSTANCE", &Instance::name},
+             {"STATE", &Instance::state},
+             {"NODE", &Instance::nodeName},
+             {"ADDRESS", &Instance::address},
+             {"MESSAGE", &Instance::message, 200}});
   context.out << "\n";
-  printList(context, base::elements(pool, "Decisions"),
-            {{"TIME", [](const Json& each) { return dateOf(base::number(each, "Time")); }},
-             {"ACTION", field("Action")},
-             {"INSTANCE", field("Instance")},
-             {"REASON", field("Reason"), 200}});
+  using Decision = api::PoolDecision;
+  printList(context, pool.items(pool.decisions),
+            {{"TIME", [](const Decision& each) { return dateOf(each.time); }},
+             {"ACTION", &Decision::action},
+             {"INSTANCE", &Decision::instance},
+             {"REASON", &Decision::reason, 200}});
   return exitSuccess;
 }
 
 // Returns what the pool is doing, or an empty string if it has its size or is gone. Throws if it
 // needs the user's help.
 std::string poolProgress(Client& client, const std::string& name) {
-  const rapidjson::Document all = client.get(poolRoute);
-  for (const Json& pool : base::elements(all)) {
-    if (base::text(pool, "Name") != name && base::text(pool, "ID") != name) continue;
-    const std::string state = textOf(pool, "State"), message = textOf(pool, "Message");
+  const auto all = client.get<std::vector<api::Pool>>(poolRoute);
+  for (const api::Pool& pool : all) {
+    if (pool.name != name && pool.id != name) continue;
+    const std::string state = pool.state, message = pool.message;
     if (state == "ready") return {};
     // Earlier releases have only the message, and their wording cannot change.
-    const bool isBlocked = base::member(pool, "Blocked") ? base::isTrue(pool, "Blocked")
-                                                         : message.starts_with("cannot remove");
+    const bool isBlocked = pool.isBlocked.value_or(message.starts_with("cannot remove"));
     if (state == "failing" || state == "paused" || isBlocked)
       throw std::runtime_error("pool " + name + (message.empty() ? " is paused" : ": " + message));
-    const bool shrinks = base::elements(pool, "Instances").size() > base::number(pool, "Size");
-    Words steps{shrinks ? "scaling in to " + textOf(pool, "Size")
-                        : textOf(pool, "Ready") + " of " + textOf(pool, "Size") + " ready"};
-    for (const Json& each : base::elements(pool, "Instances")) {
-      if (base::text(each, "State") == "ready") continue;
-      std::string& step = steps.emplace_back(textOf(each, "Name") + " " + textOf(each, "State"));
-      if (!base::text(each, "Message").empty()) step += " (" + textOf(each, "Message") + ")";
+    const bool shrinks = pool.instances.size() > pool.size;
+    Words steps{shrinks ? "scaling in to " + cellText(pool.size)
+                        : cellText(pool.ready) + " of " + cellText(pool.size) + " ready"};
+    for (const api::PoolInstance& each : pool.instances) {
+      if (each.state == "ready") continue;
+      std::string& step = steps.emplace_back(each.name + " " + each.state);
+      if (!each.message.empty()) step += " (" + each.message + ")";
     }
     if (!message.empty()) steps.push_back(message);
     return printable(joined(steps, "; "));
@@ -188,17 +180,17 @@ int scalePool(Context& context) {
       equals == operand.npos ? -1 : parseInteger(operand.substr(equals + 1)).value_or(-1);
   if (size < 0) throw UsageError("name a pool and its size, such as workers=3");
   const std::string name = operand.substr(0, equals), wanted = std::to_string(size);
-  const rapidjson::Document pool =
-      context.client.post(poolPath(name) + "/scale", R"({"Size":)" + wanted + "}");
+  const auto pool = context.client.post<api::Pool>(poolPath(name) + "/scale",
+                                                   base::encodeRequest(api::PoolSize{size}));
   context.out << name << " scaled to " << wanted << "\n";
-  if (static_cast<uint64_t>(size) > base::number(pool, "Min"))
-    context.err << "Hosts above the minimum of " << textOf(pool, "Min")
-                << " are deleted once idle for " << printable(textOf(pool, "Cooldown"))
+  if (static_cast<uint64_t>(size) > pool.min)
+    context.err << "Hosts above the minimum of " << cellText(pool.min)
+                << " are deleted once idle for " << printable(pool.cooldown)
                 << ". To keep them: docker drover pool update " << name << " --min " << wanted
                 << "\n";
   awaitPool(context, name);
   // A cancelled drain or pending tasks can have changed the size again.
-  const std::string reached = textOf(context.client.get(poolPath(name)), "Size");
+  const std::string reached = cellText(context.client.get<api::Pool>(poolPath(name)).size);
   if (reached != wanted)
     printWarnings(context, {"the pool's size is now " + reached +
                             "; for the reason, run: docker drover pool inspect " + name});
@@ -207,9 +199,9 @@ int scalePool(Context& context) {
 
 int removePool(Context& context) {
   const std::string& name = context.operands[0];
-  const rapidjson::Document pool = context.client.get(poolPath(name));
+  const auto pool = context.client.get<api::Pool>(poolPath(name));
   Words hosts;
-  for (const Json& each : base::elements(pool, "Instances")) hosts.push_back(textOf(each, "Name"));
+  for (const api::PoolInstance& each : pool.instances) hosts.push_back(each.name);
   const bool abandons = context.has("abandon");
   const char* query = abandons ? "?abandon=1" : context.has("force") ? "?force=1" : "";
   context.client.call({"DELETE", poolPath(name) + query});
@@ -254,18 +246,10 @@ Commands poolCommands() {
            {formatOption},
            inspectPool},
           {"pool ls", "", "List node pools", listOptions(), listPools},
-          {"pool pause",
-           "POOL...",
-           "Stop adding and removing hosts",
-           {},
-           [](Context& context) { return changePool(context, R"({"Paused":true})"); }},
+          {"pool pause", "POOL...", "Stop adding and removing hosts", {}, setPoolsPaused<true>},
           {"pool providers", "[NAME]", "List the providers of pools, or the options of one",
            listOptions(), [](Context& context) { return showProviders(context, "pool"); }},
-          {"pool resume",
-           "POOL...",
-           "Resume a paused or failing pool",
-           {},
-           [](Context& context) { return changePool(context, R"({"Paused":false})"); }},
+          {"pool resume", "POOL...", "Resume a paused or failing pool", {}, setPoolsPaused<false>},
           {"pool rm",
            "POOL",
            "Drain and delete a pool's hosts, and remove the pool",

@@ -84,7 +84,7 @@ Words namedComposeFiles(const Context& context) {
   return context.values(context.has("file") ? "file" : "compose-file");
 }
 
-bool writeLocalProject(Context& context, docker::Variables kept, base::JsonWriter& json) {
+bool addLocalProject(Context& context, docker::Variables kept, api::Deploy& deploy) {
   docker::Files files;
   docker::ProjectOptions options = readNamedFiles(context, files);
   options.variables = localVariables(context, std::move(kept));
@@ -109,8 +109,9 @@ bool writeLocalProject(Context& context, docker::Variables kept, base::JsonWrite
   for (const std::string& each : search.binds()) mounted.push_back("/" + each);
   for (const std::string& each : context.values("include"))
     mounted.push_back("/" + docker::resolvePath("", projectPath(each)).value_or(""));
-  const bool areMountsSent = writeLocalMounts(
-      context, context.operands[0], "/" + docker::directoryOf(composeFiles.front()), mounted, json);
+  const bool areMountsSent =
+      addLocalMounts(context, context.operands[0], "/" + docker::directoryOf(composeFiles.front()),
+                     mounted, deploy);
   if (!areMountsSent && !search.tooLarge().empty())
     throw std::runtime_error("/" + search.tooLarge().front() +
                              " is unreadable or exceeds 512 KiB in 256 files, which is all that "
@@ -120,30 +121,25 @@ bool writeLocalProject(Context& context, docker::Variables kept, base::JsonWrite
     while (!docker::isWithin(each.first, root)) root = docker::directoryOf(root);
   }
   const size_t skipped = root.empty() ? 0 : root.size() + 1;
-  json.object("BinaryFiles");
-  for (const auto& [path, content] : files)
-    json.member(path.substr(skipped), base::toBase64(content));
-  json.endObject().list("ComposeFiles");
-  for (const std::string& each : composeFiles) json.value(each.substr(skipped));
-  json.endList();
-  // Earlier versions of droverd reject these members, so they are sent only if they are needed.
-  if (const auto& named = search.envFiles().named) {
-    json.list("EnvFiles");
-    for (const std::string& each : *named) json.value(each.substr(skipped));
-    json.endList();
-  }
+  const auto relative = [skipped](Words paths) {
+    for (std::string& each : paths) each.erase(0, skipped);
+    return paths;
+  };
+  api::TextMap& encoded = deploy.binaryFiles.emplace();
+  for (const auto& [path, content] : files) encoded[path.substr(skipped)] = base::toBase64(content);
+  deploy.composeFiles = relative(composeFiles);
+  if (const auto& named = search.envFiles().named) deploy.envFiles = relative(*named);
   if (const std::string& outer = search.envFiles().outer; !outer.empty())
-    json.member("OuterEnvFile", outer.substr(skipped));
-  json.object("Environment");
+    deploy.outerEnvFile = outer.substr(skipped);
   for (const std::string& name : search.variables()) {
     if (name == "PWD") {
-      json.member(docker::clientDirectoryVariable, "/" + docker::directoryOf(composeFiles.front()));
+      deploy.environment[std::string(docker::clientDirectoryVariable)].text =
+          base::encodeJson("/" + docker::directoryOf(composeFiles.front()));
     } else if (const char* value = std::getenv(name.c_str());
                value && name != docker::clientDirectoryVariable) {
-      json.member(name, value);
+      deploy.environment[name].text = base::encodeJson(std::string(value));
     }
   }
-  json.endObject();
   return true;
 }
 

@@ -2,6 +2,8 @@
 
 #include <ostream>
 
+#include "clients/api/access.h"
+#include "clients/api/signin.h"
 #include "clients/cli/access.h"
 #include "clients/cli/prompts.h"
 
@@ -11,14 +13,14 @@ namespace {
 constexpr size_t maxProviderFile = 64 * 1024;  // bytes
 
 int postProvider(Context& context, const std::string& path) {
-  base::JsonWriter json;
-  json.object().member("Name", context.operands[0]);
-  json.member("File", readTextInput(requiredOption(context, "file"), maxProviderFile)).endObject();
-  const rapidjson::Document provider = context.client.post(path, json.text());
-  if (printedAsJson(context, provider)) return exitSuccess;
-  context.out << printable(textOf(provider, "Name")) << "\n";
-  const std::string callback = printable(textOf(provider, "CallbackURL"));
-  if (!callback.empty() && base::text(provider, "Type") != "ldap")
+  api::SignInProviderSpec asked;
+  asked.name = context.operands[0];
+  asked.file = readTextInput(requiredOption(context, "file"), maxProviderFile);
+  const auto provider = context.client.post<api::SignInProvider>(path, base::encodeRequest(asked));
+  if (printedAsJson(context, provider.sent)) return exitSuccess;
+  context.out << printable(provider.name) << "\n";
+  const std::string callback = printable(provider.callbackUrl);
+  if (!callback.empty() && provider.type != "ldap")
     context.err << "Register this callback URL with the provider: " << callback << "\n";
   return exitSuccess;
 }
@@ -31,31 +33,33 @@ int updateProvider(Context& context) {
   return postProvider(context, accessPath("providers", context.operands[0]) + "/update");
 }
 
-std::string providerServer(const Json& provider) {
-  const Json& settings = base::child(provider, "Settings");
-  return textOf(settings, base::member(settings, "issuer") ? "issuer" : "url");
+std::string providerServer(const api::SignInProvider& provider) {
+  for (const char* key : {"issuer", "url"}) {
+    if (provider.settings.contains(key)) return provider.settings.at(key);
+  }
+  return {};
 }
 
 int listProviders(Context& context) {
-  const rapidjson::Document all = context.client.get(accessPath("providers"));
-  printList(context, base::elements(all),
-            {{"NAME", field("Name")},
-             {"TYPE", field("Type")},
+  const auto all = context.client.get<std::vector<api::SignInProvider>>(accessPath("providers"));
+  printList(context, all.items(),
+            {{"NAME", &api::SignInProvider::name},
+             {"TYPE", &api::SignInProvider::type},
              {"SERVER", providerServer},
-             {"CREATED", dateField("CreatedAt")}});
+             {"CREATED", dateField(&api::SignInProvider::createdAt)}});
   return exitSuccess;
 }
 
 int testProvider(Context& context) {
-  base::JsonWriter json;
-  json.object().member("User", context.value("user")).endObject();
-  const std::string path = accessPath("providers", context.operands[0]) + "/test";
-  printDetails(context, context.client.post(path, json.text()),
-               {{"Result", field("Message")},
-                {"User", field("User")},
-                {"ID", field("ID")},
-                {"Groups", field("Groups")},
-                {"Roles", rolesText}});
+  const auto result = context.client.post<api::ProviderTestResult>(
+      accessPath("providers", context.operands[0]) + "/test",
+      base::encodeRequest(api::ProviderTest{context.value("user")}));
+  printDetails(context, result.sent,
+               {{"Result", result.message},
+                {"User", cellText(result.user)},
+                {"ID", cellText(result.id)},
+                {"Groups", joined(result.groups)},
+                {"Roles", rolesText(result.roles)}});
   return exitSuccess;
 }
 
@@ -64,35 +68,35 @@ int removeProviders(Context& context) {
 }
 
 int addRegistry(Context& context) {
-  base::JsonWriter json;
-  json.object().member("Host", context.operands[0]);
-  json.member("Username", requiredOption(context, "username"));
-  json.member("Environment", chosenEnvironment(context));
+  api::NewRegistry asked;
+  asked.host = context.operands[0];
+  asked.username = requiredOption(context, "username");
+  asked.environment = chosenEnvironment(context);
   context.client.disconnect();  // the server would close it while the user types
-  json.member("Password", readPassword(context, "Password: ")).endObject();
-  const rapidjson::Document added = context.client.post(accessPath("registries"), json.text());
-  if (!printedAsJson(context, added)) context.out << printable(textOf(added, "Host")) << "\n";
+  asked.password = readPassword(context, "Password: ");
+  const auto added =
+      context.client.post<api::Registry>(accessPath("registries"), base::encodeRequest(asked));
+  if (!printedAsJson(context, added.sent)) context.out << printable(added.host) << "\n";
   return exitSuccess;
 }
 
 int listRegistries(Context& context) {
-  const rapidjson::Document all = listInEnvironment(context, "registries");
-  printList(context, base::elements(all),
-            {{"HOST", field("Host")},
-             {"ENVIRONMENT", field("Environment")},
-             {"USERNAME", field("Username")},
-             {"CREATED", dateField("CreatedAt")}});
+  const auto all = context.client.get<std::vector<api::Registry>>(listPath(context, "registries"));
+  printList(context, all.items(),
+            {{"HOST", &api::Registry::host},
+             {"ENVIRONMENT", &api::Registry::environment},
+             {"USERNAME", &api::Registry::username},
+             {"CREATED", dateField(&api::Registry::createdAt)}});
   return exitSuccess;
 }
 
 int removeRegistries(Context& context) {
   const std::string environment = chosenEnvironment(context);
-  const rapidjson::Document all =
-      context.client.get(accessPath("registries") + "?environment=" + escaped(environment));
+  const auto all = context.client.get<std::vector<api::Registry>>(
+      accessPath("registries") + "?environment=" + escaped(environment));
   return revokeEach(context, [&](const std::string& host) {
-    for (const Json& each : base::elements(all)) {
-      if (base::text(each, "Host") == host)
-        return Request{"DELETE", accessPath("registries", textOf(each, "ID"))};
+    for (const api::Registry& each : all) {
+      if (each.host == host) return Request{"DELETE", accessPath("registries", each.id)};
     }
     throw ApiError(404, environment + " has no credentials for the registry " + host);
   });

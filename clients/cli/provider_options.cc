@@ -5,45 +5,53 @@
 
 namespace cli {
 
-void writeProviderOptions(const Context& context, base::JsonWriter& json) {
-  if (context.has("provider")) json.member("Provider", context.value("provider"));
-  if (context.has("secret")) json.member("Secret", context.value("secret"));
-  json.object("Options");
-  for (const std::string& each : context.values("opt-rm")) json.raw(each, "null");
-  for (const std::string& each : context.values("opt")) {
+api::MapChanges mapChanges(const Context& context, const char* adds, const char* removes) {
+  api::MapChanges changes;
+  for (const std::string& each : context.values(removes)) changes[each].reset();
+  for (const std::string& each : context.values(adds)) {
     const auto [key, value] = splitPair(each);
-    json.member(key, value);
+    changes[key] = value;
   }
-  json.endObject();
+  return changes;
+}
+
+api::ProviderAccountChange providerOptions(const Context& context) {
+  return {.provider = givenText(context, "provider"),
+          .secret = givenText(context, "secret"),
+          .options = mapChanges(context, "opt", "opt-rm")};
 }
 
 int showProviders(Context& context, const std::string& kind) {
-  const rapidjson::Document list = context.client.get("/drover/" + kind + "-providers");
-  const std::span<const Json> all = base::elements(list);
-  const auto summary = [](const Json& each) {
-    return textOf(each, base::member(each, "Error") ? "Error" : "Description");
+  const auto list =
+      context.client.get<std::vector<api::Provider>>("/drover/" + kind + "-providers");
+  const std::vector<Item<api::Provider>> all = list.items();
+  const auto summary = [](const api::Provider& each) {
+    return cellText(each.error ? each.error : each.description);
   };
   if (context.operands.empty()) {
-    printList(context, all, {{"NAME", field("Name")}, {"DESCRIPTION", summary, 100}});
+    printList(context, all, {{"NAME", &api::Provider::name}, {"DESCRIPTION", summary, 100}});
     return exitSuccess;
   }
   const std::string& name = context.operands[0];
-  const auto found = std::ranges::find_if(
-      all, [&name](const Json& each) { return base::text(each, "Name") == name; });
+  const auto found =
+      std::ranges::find_if(all, [&name](const auto& each) { return each.value->name == name; });
   if (found == all.end()) throw std::runtime_error("there is no " + kind + " provider " + name);
-  if (base::member(*found, "Error")) throw std::runtime_error(summary(*found));
-  if (printedAsJson(context, *found)) return exitSuccess;
-  context.out << printable(summary(*found)) << "\n";
-  if (const std::string secret = textOf(*found, "Secret"); !secret.empty())
+  const api::Provider& provider = *found->value;
+  if (provider.error) throw std::runtime_error(*provider.error);
+  if (printedAsJson(context, *found->sent)) return exitSuccess;
+  context.out << printable(summary(provider)) << "\n";
+  if (const std::string secret = cellText(provider.secret); !secret.empty())
     context.out << "Secret: " << printable(secret) << "\n";
   context.out << "\n";
-  const auto fallback = [](const Json& each) {
-    return base::isTrue(each, "Required") ? "(required)" : textOf(each, "Default");
+  using Option = api::ProviderOption;
+  const std::vector<Option> options = provider.options.value_or(std::vector<Option>());
+  const auto fallback = [](const Option& each) {
+    return each.isRequired ? "(required)" : each.fallback;
   };
-  printList(context, base::elements(*found, "Options"),
-            {{"OPTION", field("Name")},
+  printList(context, itemsOf(options, base::child(*found->sent, "Options")),
+            {{"OPTION", &Option::name},
              {"DEFAULT", fallback},
-             {"DESCRIPTION", field("Description"), 120}});
+             {"DESCRIPTION", &Option::description, 120}});
   return exitSuccess;
 }
 

@@ -2,6 +2,7 @@
 
 // What the commands of pools and zones share: the choice of a provider, and the list of providers.
 
+#include "clients/api/providers.h"
 #include "clients/cli/output.h"
 
 namespace cli {
@@ -12,8 +13,9 @@ inline constexpr Option providerOptRemoveOption{"--opt-rm", "KEY", "Remove an op
 inline constexpr Option providerSecretOption{"--secret", "NAME",
                                              "The secret with the provider's credentials"};
 
-// Writes the members Provider, Options and Secret for those of these options that were given.
-void writeProviderOptions(const Context& context, base::JsonWriter& json);
+// Returns the changes of an option with KEY=VALUE and of one that removes keys.
+api::MapChanges mapChanges(const Context& context, const char* adds, const char* removes);
+api::ProviderAccountChange providerOptions(const Context& context);
 
 // Lists the providers of a kind, "pool" or "zone", or describes the one that the operand names.
 int showProviders(Context& context, const std::string& kind);

@@ -18,11 +18,11 @@ std::string promptForAnswer(Context& context, const std::string& prompt, const s
 }
 
 // Returns what the question expects, such as "y/n", or nothing.
-std::string answerHint(const Json& question) {
-  const std::string type = textOf(question, "Type"), min = textOf(question, "Min"),
-                    max = textOf(question, "Max");
+std::string answerHint(const api::Question& question) {
+  const std::string type = question.type, min = cellText(question.min),
+                    max = cellText(question.max);
   if (type == "boolean") return "y/n";
-  if (type == "enum") return textOf(question, "Options");
+  if (type == "enum") return cellText(question.options);
   if (type == "multiline") return R"(end with a line that has only ".")";
   Words parts;
   if (!min.empty()) parts.push_back("at least " + min);
@@ -31,43 +31,42 @@ std::string answerHint(const Json& question) {
   return joined(parts) + (type == "int" || parts.empty() ? "" : " characters");
 }
 
-bool looksLikeAnswer(const Json& question, const std::string& answer) {
-  const std::string type = textOf(question, "Type");
+bool looksLikeAnswer(const api::Question& question, const std::string& answer) {
+  const std::string type = question.type;
   if (type == "boolean")
     return std::ranges::count(Words{"y", "n", "yes", "no", "true", "false"},
                               base::lowered(answer)) > 0;
   if (type == "enum")
-    return std::ranges::count(base::texts(question, "Options"), base::lowered(answer),
-                              base::lowered) > 0;
+    return std::ranges::count(question.options, base::lowered(answer), base::lowered) > 0;
   if (type == "hostname") return answer.find_first_of(" ,:/") == answer.npos;
   if (type != "int") return true;
   const std::optional<int64_t> number = parseInteger(answer);
-  return number && *number >= parseInteger(textOf(question, "Min")).value_or(*number) &&
-         *number <= parseInteger(textOf(question, "Max")).value_or(*number);
+  return number && *number >= question.min.value_or(*number) &&
+         *number <= question.max.value_or(*number);
 }
 
 // Returns how to show the answer that an empty line selects, or nothing if there is none.
-std::string prefilledAnswer(const Json& question, const std::optional<std::string>& previous) {
-  const bool isGenerated = base::isTrue(question, "Generated");
-  const bool keeps =
-      previous && !(previous->empty() && (isGenerated || base::isTrue(question, "Required")));
-  const std::string answer = keeps ? *previous : textOf(question, "Default");
+std::string prefilledAnswer(const api::Question& question,
+                            const std::optional<std::string>& previous) {
+  const bool isGenerated = question.isGenerated;
+  const bool keeps = previous && !(previous->empty() && (isGenerated || question.isRequired));
+  const std::string answer = keeps ? *previous : question.fallback;
   if (answer.empty()) return isGenerated ? "generate" : "";
-  if (textOf(question, "Type") == "password" || isGenerated) return keeps ? "keep" : "default";
+  if (question.type == "password" || isGenerated) return keeps ? "keep" : "default";
   return truncated(printable(answer), 60);
 }
 
 }  // namespace
 
-rapidjson::Document getTemplate(Client& client, const std::string& catalog, const std::string& name,
-                                const std::string& version) {
+Reply<api::Template> getTemplate(Client& client, const std::string& catalog,
+                                 const std::string& name, const std::string& version) {
   if (catalog.empty() || name.empty())
     throw UsageError("name a template as CATALOG/TEMPLATE or CATALOG/TEMPLATE@VERSION");
-  return client.get("/drover/templates/" + escaped(catalog) + "/" + escaped(name) +
-                    (version.empty() ? "" : "?version=" + escaped(version)));
+  return client.get<api::Template>("/drover/templates/" + escaped(catalog) + "/" + escaped(name) +
+                                   (version.empty() ? "" : "?version=" + escaped(version)));
 }
 
-rapidjson::Document getTemplate(Client& client, const std::string& reference) {
+Reply<api::Template> getTemplate(Client& client, const std::string& reference) {
   const size_t at = reference.find('@');
   const std::string path = reference.substr(0, at);
   const size_t slash = path.find('/');
@@ -75,20 +74,19 @@ rapidjson::Document getTemplate(Client& client, const std::string& reference) {
                      path.substr(slash + 1), at == path.npos ? "" : reference.substr(at + 1));
 }
 
-std::optional<std::string> askQuestion(Context& context, const Json& question,
+std::optional<std::string> askQuestion(Context& context, const api::Question& question,
                                        const std::optional<std::string>& previous, bool isNew) {
-  const std::string label = textOf(question, "Label"), hint = answerHint(question),
-                    description = textOf(question, "Description"),
+  const std::string label = question.label, hint = answerHint(question),
+                    description = question.description,
                     prefilled = prefilledAnswer(question, previous);
   if (!label.empty()) context.err << printable(label) << (description.empty() ? "\n" : ": ");
   if (!description.empty()) context.err << printable(description) << "\n";
-  const std::string prompt = (isNew ? "  (new) " : "  ") + printable(textOf(question, "Variable")) +
+  const std::string prompt = (isNew ? "  (new) " : "  ") + printable(question.variable) +
                              (hint.empty() ? "" : " (" + printable(hint) + ")") +
                              (prefilled.empty() ? "" : " [" + prefilled + "]") + ": ";
   while (true) {
-    const std::string answer = promptForAnswer(context, prompt, textOf(question, "Type"));
-    if (answer.empty() && (!prefilled.empty() || !base::isTrue(question, "Required")))
-      return std::nullopt;
+    const std::string answer = promptForAnswer(context, prompt, question.type);
+    if (answer.empty() && (!prefilled.empty() || !question.isRequired)) return std::nullopt;
     if (!answer.empty() && looksLikeAnswer(question, answer)) return answer;
     context.err << (answer.empty() ? "  An answer is required.\n" : "  That answer is invalid.\n");
   }

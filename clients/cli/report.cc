@@ -14,10 +14,6 @@ struct ReportLine {
   Words nodes = {};
 };
 
-std::string shownText(const rapidjson::Value& object, const char* name) {
-  return printable(base::text(object, name));
-}
-
 std::string coloredStatus(const std::string& status, bool usesColor) {
   if (!usesColor) return status;
   const char* color = status == "ok" ? "32" : status == "warning" ? "33" : "31";
@@ -25,11 +21,11 @@ std::string coloredStatus(const std::string& status, bool usesColor) {
 }
 
 // Keeps the lines of one check together, in the order in which the checks first appear.
-std::vector<ReportLine> linesOf(std::span<const rapidjson::Value> findings) {
+std::vector<ReportLine> linesOf(std::span<const api::Finding> findings) {
   std::vector<ReportLine> lines;
-  for (const rapidjson::Value& each : findings) {
-    const ReportLine line{shownText(each, "Status"), shownText(each, "Check"),
-                          shownText(each, "Message"), shownText(each, "Remedy")};
+  for (const api::Finding& each : findings) {
+    const ReportLine line{printable(each.status), printable(each.check), printable(each.message),
+                          printable(each.remedy)};
     auto same = std::ranges::find_if(lines, [&](const ReportLine& other) {
       return other.check == line.check && other.message == line.message &&
              other.remedy == line.remedy;
@@ -40,7 +36,7 @@ std::vector<ReportLine> linesOf(std::span<const rapidjson::Value> findings) {
       });
       same = lines.insert(last == lines.rend() ? lines.end() : last.base(), line);
     }
-    const std::string node = shownText(each, "Node");
+    const std::string node = printable(each.node);
     if (!node.empty() && std::ranges::count(same->nodes, node) == 0) same->nodes.push_back(node);
   }
   return lines;
@@ -55,10 +51,10 @@ void addLine(Rows& rows, Words cells, const std::string& remedy) {
 
 }  // namespace
 
-std::string doctorText(const rapidjson::Value& report, bool usesColor) {
-  const size_t nodeCount = base::elements(report, "Nodes").size();
+std::string doctorText(const api::DoctorReport& report, bool usesColor) {
+  const size_t nodeCount = report.nodes.size();
   Rows rows{{"STATUS", "CHECK", "NODE", "DETAILS"}};
-  for (ReportLine& line : linesOf(base::elements(report, "Checks"))) {
+  for (ReportLine& line : linesOf(report.checks)) {
     std::ranges::sort(line.nodes);
     const bool isEverywhere = nodeCount > 1 && line.nodes.size() == nodeCount;
     if (line.nodes.empty()) line.nodes = {"-"};  // it is about the cluster
@@ -73,24 +69,24 @@ std::string doctorText(const rapidjson::Value& report, bool usesColor) {
   return aligned(rows);
 }
 
-std::string whyText(const rapidjson::Value& explanation, bool usesColor) {
+std::string whyText(const api::Explanation& explanation, bool usesColor) {
   Rows steps{{"STATUS", "STEP", "DETAILS"}};
-  for (const rapidjson::Value& each : base::elements(explanation, "Steps"))
+  for (const api::Finding& each : explanation.steps)
     addLine(steps,
-            {coloredStatus(shownText(each, "Status"), usesColor), shownText(each, "Check"),
-             shownText(each, "Message")},
-            shownText(each, "Remedy"));
+            {coloredStatus(printable(each.status), usesColor), printable(each.check),
+             printable(each.message)},
+            printable(each.remedy));
   std::string text = aligned(steps);
 
   Rows nodes{{"NODE", "ELIGIBLE", "REASON"}};
-  for (const rapidjson::Value& each : base::elements(explanation, "Nodes")) {
-    const std::string filter = shownText(each, "Filter");
-    nodes.push_back({shownText(each, "Node"), base::isTrue(each, "Eligible") ? "yes" : "no",
-                     (filter.empty() ? "" : filter + ": ") + shownText(each, "Reason")});
+  for (const api::NodeVerdict& node : explanation.nodes) {
+    const std::string filter = printable(node.filter);
+    nodes.push_back({printable(node.node), node.isEligible ? "yes" : "no",
+                     (filter.empty() ? "" : filter + ": ") + printable(node.reason)});
   }
   if (nodes.size() > 1) text += "\n" + aligned(nodes);
 
-  const Words logs = base::texts(explanation, "Logs");
+  const Words& logs = explanation.logs;
   if (!logs.empty()) text += "\nLast log lines:\n";
   for (const std::string& each : logs) text.append("  ").append(printable(each)).append("\n");
   return text;

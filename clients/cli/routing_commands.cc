@@ -2,6 +2,7 @@
 
 #include <ostream>
 
+#include "clients/api/network.h"
 #include "clients/cli/output.h"
 
 namespace cli {
@@ -9,93 +10,88 @@ namespace {
 
 constexpr size_t maxPemFile = 60 * 1024;  // bytes
 
-std::string backendsOf(const Json& route) {
+std::string backendsOf(const api::Route& route) {
   Words backends;
-  for (const Json& each : base::elements(route, "Servers")) {
-    const std::string weight = textOf(each, "Weight");
-    backends.push_back(textOf(each, "Name") + (weight == "1" ? "" : "=" + weight) +
-                       (base::isTrue(each, "Stopping") ? " (stopping)" : "") +
-                       (textOf(each, "State") == "unreachable" ? " (unreachable)" : ""));
+  for (const api::Backend& each : route.servers) {
+    const std::string weight = cellText(each.weight);
+    backends.push_back(cellText(each.name) + (weight == "1" ? "" : "=" + weight) +
+                       (each.isStopping ? " (stopping)" : "") +
+                       (cellText(each.state) == "unreachable" ? " (unreachable)" : ""));
   }
   return joined(backends);
 }
 
 // Earlier versions of droverd report only errors of the configuration.
-std::string errorOf(const Json& route) {
-  const std::string reason = textOf(route, "Reason");
-  return reason.empty() ? textOf(route, "Problem") : reason;
+std::string errorOf(const api::Route& route) {
+  const std::string reason = cellText(route.reason);
+  return reason.empty() ? route.error : reason;
 }
 
 int listRoutes(Context& context) {
-  const rapidjson::Document report = context.client.get("/drover/balance");
-  printList(context, base::elements(report, "Routes"),
-            {{"NAME", field("Name")},
-             {"RULE", field("Rule")},
-             {"ENTRYPOINTS", field("Entries")},
+  const auto report = context.client.get<api::Balancer>("/drover/balance");
+  printList(context, report.items(report.routes),
+            {{"NAME", &api::Route::name},
+             {"RULE", &api::Route::rule},
+             {"ENTRYPOINTS", &api::Route::entries},
              {"BACKENDS", backendsOf},
-             {"STATE", field("State")},
+             {"STATE", &api::Route::state},
              {"ERROR", errorOf}});
-  printWarnings(context, base::texts(report, "Problems"));
+  printWarnings(context, report.errors);
   return exitSuccess;
 }
 
 int changeWeights(Context& context) {
-  base::JsonWriter changes;
-  changes.object();
+  api::WeightChanges changes;
   for (const std::string& each : context.operands) {
     const auto [name, value] = splitPair(each);
     const std::optional<int64_t> weight = parseInteger(value);
-    if (!weight && value != "default")
-      throw UsageError("the weight of " + name + " must be a number or \"default\"");
-    changes.raw(name, weight ? std::to_string(*weight) : "null");
+    if (weight ? *weight < 0 : value != "default")
+      throw UsageError("the weight of " + name +
+                       " must be a number that is not negative, or \"default\"");
+    changes[name] = weight;
   }
   const char* route = "/drover/balance/weights";
-  const rapidjson::Document weights = context.operands.empty()
-                                          ? context.client.get(route)
-                                          : context.client.post(route, changes.endObject().text());
-  if (printedAsJson(context, weights) || !weights.IsObject()) return exitSuccess;
+  const auto weights = context.operands.empty()
+                           ? context.client.get<api::Weights>(route)
+                           : context.client.post<api::Weights>(route, base::encodeRequest(changes));
+  if (printedAsJson(context, weights.sent)) return exitSuccess;
   Rows rows{{"NAME", "WEIGHT"}};
-  for (const auto& each : weights.GetObject())
-    rows.push_back({printable(base::asText(each.name)), textOf(weights, each.name.GetString())});
+  for (const auto& [name, weight] : weights) rows.push_back({printable(name), cellText(weight)});
   context.out << aligned(rows);
   return exitSuccess;
 }
 
 int takeOverRoutes(Context& context) {
-  const rapidjson::Document result = context.client.post("/drover/balance/take-over", "{}");
-  const std::vector<std::string> accepted = base::texts(result, "Accepted");
-  if (accepted.empty()) context.out << "No route is waiting for this command.\n";
-  for (const std::string& each : accepted)
+  const auto result = context.client.post<api::Takeover>("/drover/balance/take-over", "{}");
+  if (result.accepted.empty()) context.out << "No route is waiting for this command.\n";
+  for (const std::string& each : result.accepted)
     context.out << "The load balancer may now serve routes without " << printable(each) << ".\n";
   return exitSuccess;
 }
 
 int listCertificates(Context& context) {
-  const rapidjson::Document report = context.client.get("/drover/certificates");
-  auto source = [](const Json& each) {
-    return textOf(each, "File").empty() ? "cluster" : textOf(each, "File");
+  const auto report = context.client.get<api::Certificates>("/drover/certificates");
+  auto source = [](const api::Certificate& each) {
+    return each.file.empty() ? "cluster" : each.file;
   };
-  printList(context, base::elements(report, "Certificates"),
-            {{"NAME", field("Name")},
-             {"HOSTS", field("Hosts")},
-             {"EXPIRES", [](const Json& each) { return dateOf(base::number(each, "Until")); }},
+  printList(context, report.items(report.certificates),
+            {{"NAME", &api::Certificate::name},
+             {"HOSTS", &api::Certificate::hosts},
+             {"EXPIRES", [](const api::Certificate& each) { return dateOf(each.notAfter); }},
              {"SOURCE", source}});
-  for (const Json& each : base::elements(report, "Orders")) {
-    const std::string reason = textOf(each, "Reason");
-    context.err << printable("ACME order for " + textOf(each, "Host") + ": " +
-                             textOf(each, "State") + (reason.empty() ? "" : ": " + reason))
+  for (const api::CertificateOrder& order : report.orders)
+    context.err << printable("ACME order for " + order.host + ": " + order.state +
+                             (order.reason.empty() ? "" : ": " + order.reason))
                 << "\n";
-  }
   return exitSuccess;
 }
 
 int addCertificate(Context& context) {
   if (!context.has("cert")) throw UsageError("--cert is required");
-  base::JsonWriter json;
-  json.object().member("Name", context.operands[0]);
-  json.member("Certificate", readTextInput(context.value("cert"), maxPemFile));
-  if (context.has("key")) json.member("Key", readTextInput(context.value("key"), maxPemFile));
-  context.client.post("/drover/certificates", json.endObject().text());
+  api::NewCertificate asked{
+      context.operands[0], readTextInput(context.value("cert"), maxPemFile), {}};
+  if (context.has("key")) asked.key = readTextInput(context.value("key"), maxPemFile);
+  context.client.post("/drover/certificates", base::encodeRequest(asked));
   context.out << context.operands[0] << "\n";
   return exitSuccess;
 }

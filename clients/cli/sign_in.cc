@@ -5,6 +5,7 @@
 
 #include "base/digest.h"
 #include "base/text.h"
+#include "clients/api/signin.h"
 #include "clients/cli/browser.h"
 #include "clients/cli/certificates.h"
 #include "clients/cli/code_listener.h"
@@ -14,8 +15,6 @@
 
 namespace cli {
 namespace {
-
-using Fields = std::map<std::string, std::string>;
 
 // Returns a fingerprint that the server matches, or nothing if the system's CAs vouch for it.
 std::optional<std::string> establishTrust(Context& context, const SignInRequest& request) {
@@ -61,52 +60,51 @@ class SignIn {
         fingerprint_(establishTrust(context, request)),
         web_(clientTrusting(request.link.server, fingerprint_)) {}
 
-  rapidjson::Document run() {
-    const rapidjson::Document offer = web_.get("/drover/login");
+  api::SignedIn run() {
+    const auto offer = base::decodeJson<api::SignInOptions>(web_.get("/drover/login"));
     // With tls_cert, the system's CAs have verified the server, and it names its cluster's CA.
     const std::string& expected = request_.link.caHash;
-    if (!expected.empty() && !fingerprint_ && base::text(offer, "CAHash") != expected)
+    if (!expected.empty() && !fingerprint_ && offer.caHash != expected)
       throw std::runtime_error(request_.link.server.url() +
                                " is not a node of the cluster with the CA hash " + expected);
     if (isInvited()) {
-      const rapidjson::Document invitation = web_.post(
-          "/drover/login/invitation", objectOf({{"Invitation", request_.link.invitation}}));
-      const std::string user = printable(textOf(invitation, "User"));
+      api::InvitationSignIn asked;
+      asked.invitation = request_.link.invitation;
+      const auto invitation = post<api::SignedIn>("invitation", asked);
+      const std::string user = printable(cellText(invitation.user));
       if (!user.empty())
-        return submit("invitation",
-                      {{"Password", readNewPassword(context_, "New password for " + user + ": ")}});
-      context_.err << "You are invited to " << printable(textOf(invitation, "Environment"))
-                   << " with the role " << printable(textOf(invitation, "Role")) << ".\n";
+        return asInvitee("", readNewPassword(context_, "New password for " + user + ": "));
+      context_.err << "You are invited to " << printable(cellText(invitation.environment))
+                   << " with the role " << printable(cellText(invitation.role)) << ".\n";
     }
-    const Json& provider = chooseProvider(base::elements(offer, "Providers"));
-    const std::string name = textOf(provider, "Name"), type = textOf(provider, "Type");
+    const auto& [name, type] = chooseProvider(offer.providers);
     if (type != "local" && type != "ldap") return withBrowser(name);
     if (type == "local" && isInvited()) return asLocalInvitee();
     const std::string user = userName("User name: ");
-    return submit("password",
-                  {{"Provider", name},
-                   {"User", user},
-                   {"Password", readPassword(context_, "Password for " + printable(user) + ": ")}});
+    return withPassword(name, user,
+                        readPassword(context_, "Password for " + printable(user) + ": "));
   }
 
  private:
   bool isInvited() const { return !request_.link.invitation.empty(); }
   bool canAsk() const { return hasTerminal() && !context_.has("password-stdin"); }
 
-  static std::string objectOf(const Fields& fields) {
-    base::JsonWriter json;
-    json.object();
-    for (const auto& [name, value] : fields) {
-      if (!value.empty()) json.member(name, value);
-    }
-    return json.endObject().text();
+  template <class T>
+  T post(const std::string& step, const auto& body) const {
+    return base::decodeJson<T>(web_.post("/drover/login/" + step, base::encodeRequest(body)));
   }
 
-  rapidjson::Document submit(const std::string& step, Fields fields) const {
-    fields["CSR"] = request_.certificateRequest;
-    fields["Invitation"] = request_.link.invitation;
-    fields["Environment"] = context_.value("env");
-    return web_.post("/drover/login/" + step, objectOf(fields));
+  api::SignIn common() const {
+    return {request_.link.invitation, request_.certificateRequest, context_.value("env")};
+  }
+
+  api::SignedIn withPassword(const std::string& provider, const std::string& user,
+                             const std::string& password) const {
+    return post<api::SignedIn>("password", api::PasswordSignIn{common(), provider, user, password});
+  }
+
+  api::SignedIn asInvitee(const std::string& user, const std::string& password) const {
+    return post<api::SignedIn>("invitation", api::InvitationSignIn{common(), user, password});
   }
 
   // Returns the provider and the user, as far as the options or an earlier login name them.
@@ -118,10 +116,10 @@ class SignIn {
     return {context_.value("provider"), context_.value("user")};
   }
 
-  const Json& chooseProvider(std::span<const Json> all) {
+  const api::SignInOption& chooseProvider(std::span<const api::SignInOption> all) {
     Words names;
     names.reserve(all.size());
-    for (const Json& each : all) names.push_back(printable(textOf(each, "Name")));
+    for (const api::SignInOption& each : all) names.push_back(printable(each.name));
     std::string name = givenIdentity().first;
     if (name.empty() && all.size() == 1) return all.front();
     if (name.empty() && !canAsk())
@@ -142,38 +140,36 @@ class SignIn {
     return name;
   }
 
-  rapidjson::Document asLocalInvitee() {
+  api::SignedIn asLocalInvitee() {
     const std::string user = userName("User name (a new one, or your existing one): ");
-    const Fields fields{
-        {"User", user},
-        {"Password", readNewPassword(context_, "Password for " + printable(user) + ": ")}};
+    const std::string password =
+        readNewPassword(context_, "Password for " + printable(user) + ": ");
     try {
-      return submit("invitation", fields);
+      return asInvitee(user, password);
     } catch (const ApiError& error) {
       if (error.status != 409) throw;
     }
     context_.err << "The user " << printable(user) << " exists. Signing in as that user.\n";
-    return submit("password", fields);
+    return withPassword("", user, password);
   }
 
-  rapidjson::Document withBrowser(const std::string& provider) {
+  api::SignedIn withBrowser(const std::string& provider) {
     if (context_.has("password-stdin"))
       throw UsageError(provider + " signs in with a browser, so it takes no --password-stdin");
     std::optional<CodeListener> listener;
     if (!context_.has("no-browser") && hasDesktop()) listener.emplace();
     const std::string verifier = randomSecret();
-    base::JsonWriter json;
-    json.object().member("Provider", provider).member("Challenge", base::sha256(verifier));
-    listener ? json.member("Return", listener->port()) : json.member("Return", "show");
-    const std::string url =
-        printable(textOf(web_.post("/drover/login/start", json.endObject().text()), "URL"));
+    const api::OAuthStart start{provider,
+                                base::sha256(verifier),
+                                {listener ? std::to_string(listener->port()) : R"("show")"}};
+    const std::string url = printable(post<api::OAuthRedirect>("start", start).url);
     if (!url.starts_with("https://") && !url.starts_with("http://"))
       throw std::runtime_error("the server's response has no URL for signing in");
     context_.err << (listener ? "Sign in with your browser. If it does not open, go to:"
                               : "Open this URL in a browser, and sign in:")
                  << "\n  " << url << std::endl;
     const std::string code = listener ? codeFromBrowser(url, *listener) : pastedCode();
-    return submit("finish", {{"Code", code}, {"Verifier", verifier}});
+    return post<api::SignedIn>("finish", api::CodeSignIn{common(), code, verifier});
   }
 
   std::string codeFromBrowser(const std::string& url, CodeListener& listener) {
@@ -200,7 +196,7 @@ class SignIn {
 
 }  // namespace
 
-rapidjson::Document signIn(Context& context, const SignInRequest& request) {
+api::SignedIn signIn(Context& context, const SignInRequest& request) {
   return SignIn(context, request).run();
 }
 

@@ -4,6 +4,7 @@
 
 #include <string>
 
+#include "clients/api/signin.h"
 #include "clients/cli/command.h"
 #include "clients/cli/login_link.h"
 
@@ -18,6 +19,6 @@ struct SignInRequest {
 };
 
 // Reads the options of `login`, and returns the server's response with the certificates.
-rapidjson::Document signIn(Context& context, const SignInRequest& request);
+api::SignedIn signIn(Context& context, const SignInRequest& request);
 
 }  // namespace cli

@@ -7,6 +7,7 @@
 #include <set>
 
 #include "base/duration.h"
+#include "clients/api/stacks.h"
 #include "clients/cli/deployment.h"
 #include "clients/cli/process.h"
 #include "clients/cli/project_files.h"
@@ -26,23 +27,24 @@ Words flagOrShell(Words values, const char* variable, const std::string& separat
 }
 
 // The link stores what the shell selects, because the leader reads later commits without a shell.
-void writeGitSource(Context& context, base::JsonWriter& json) {
+api::GitSource gitSource(Context& context) {
   constexpr size_t maxCertificates = size_t{64} * 1024;
-  json.object("Git").member("URL", context.value("git")).member("Secret", context.value("secret"));
-  json.member("Poll", context.value("poll"));
+  api::GitSource git;
+  git.url = context.value("git");
+  git.secret = context.value("secret");
+  git.poll = context.value("poll");
   const std::string separator = shellVariable("COMPOSE_PATH_SEPARATOR");
-  json.members("Files", flagOrShell(namedComposeFiles(context), "COMPOSE_FILE",
-                                    separator.empty() ? ":" : separator));
-  const Words envFiles = flagOrShell(context.values("env-file"), "COMPOSE_ENV_FILES", ",");
-  if (!envFiles.empty()) json.members("EnvFiles", envFiles);
-  if (context.has("include")) json.members("Include", context.values("include"));
-  if (context.has("ca")) json.member("CA", readTextInput(context.value("ca"), maxCertificates));
-  json.endObject();
+  git.files =
+      flagOrShell(namedComposeFiles(context), "COMPOSE_FILE", separator.empty() ? ":" : separator);
+  git.envFiles = flagOrShell(context.values("env-file"), "COMPOSE_ENV_FILES", ",");
+  git.included = context.values("include");
+  if (context.has("ca")) git.ca = readTextInput(context.value("ca"), maxCertificates);
+  return git;
 }
 
 docker::Variables keptVariables(Context& context, const std::string& stack) {
   try {
-    return base::textMap(context.client.get(stackPath(stack) + "/files"), "Variables");
+    return context.client.get<api::StackFiles>(stackPath(stack) + "/files").variables;
   } catch (const ApiError& error) {
     // A member cannot read a revision that only an admin may deploy, but can replace it.
     if (error.status != 403) throw;
@@ -51,15 +53,15 @@ docker::Variables keptVariables(Context& context, const std::string& stack) {
 }
 
 // Returns false if the deploy uses the files of the current revision.
-bool writeLocalSource(Context& context, base::JsonWriter& json) {
+bool addLocalSource(Context& context, api::Deploy& source) {
   const std::string& name = context.operands[0];
   const Response known = context.client.send({"GET", stackPath(name)});
-  const rapidjson::Document stack = base::parseJson(known.body);
-  const bool isNew = base::number(stack, "Revision") == 0;
+  const auto stack = base::decodeJson<api::Stack>(base::parseJson(known.body));
+  const bool isNew = stack.revision == 0;
   // The files of this directory replace a repository or a template only if they are named.
-  const bool hasOwnSource = base::member(stack, "Git") || base::member(stack, "Template");
+  const bool hasOwnSource = stack.git || stack.origin;
   if ((!namedComposeFiles(context).empty() || !hasOwnSource) &&
-      writeLocalProject(context, isNew ? docker::Variables() : keptVariables(context, name), json))
+      addLocalProject(context, isNew ? docker::Variables() : keptVariables(context, name), source))
     return true;
   if (isNew)
     throw UsageError(
@@ -69,7 +71,7 @@ bool writeLocalSource(Context& context, base::JsonWriter& json) {
       throw UsageError(std::string("--") + option +
                        " needs the project's files; name them with -f or --git, or use --set");
   }
-  context.err << "Using the files of revision " << textOf(stack, "Revision") << ".\n";
+  context.err << "Using the files of revision " << cellText(stack.revision) << ".\n";
   return false;
 }
 
@@ -83,87 +85,79 @@ Words shellProfiles() {
 
 int deployStack(Context& context) {
   const std::string& name = context.operands[0];
-  base::JsonWriter json;
-  json.object();
   for (const char* option : {"ca", "poll", "secret"}) {
     if (context.has(option) && !context.has("git"))
       throw UsageError(std::string("--") + option + " needs --git");
   }
   if (context.has("git") && context.has("exclude"))
     throw UsageError("--exclude is for local files, and cannot be combined with --git");
-  if (context.has("git")) writeGitSource(context, json);
-  const bool sendsShell = !context.has("git") && writeLocalSource(context, json);
-  json.object("Variables");
+  api::Deploy source;
+  if (context.has("git")) source.git = gitSource(context);
+  const bool sendsShell = !context.has("git") && addLocalSource(context, source);
   for (const std::string& each : context.values("set")) {
     const auto [variable, value] = splitPair(each);
-    json.member(variable, value);
+    source.variables[variable].text = base::encodeJson(value);
   }
-  for (const std::string& each : context.values("unset")) json.raw(each, "null");
-  json.endObject();
+  for (const std::string& each : context.values("unset")) source.variables[each] = {};
   if (context.has("profile")) {
-    json.members("Profiles", context.values("profile"));
+    source.profiles = context.values("profile");
   } else if (!sendsShell && std::getenv("COMPOSE_PROFILES")) {
-    json.members("Profiles", shellProfiles());
+    source.profiles = shellProfiles();
   }
-  return deploy(context, name, json.endObject().text());
+  return deploy(context, name, std::move(source));
 }
 
-std::string stackSource(const Json& stack) {
-  if (const Json* app = base::member(stack, "Template")) {
-    const std::string upgrade = textOf(*app, "Upgrade");
-    return textOf(*app, "Catalog") + "/" + textOf(*app, "Name") + "@" + textOf(*app, "Version") +
-           (upgrade.empty() ? "" : " (" + upgrade + " is available)");
-  }
-  if (const Json* git = base::member(stack, "Git")) return textOf(*git, "URL");
-  return base::number(stack, "Revision") ? "files" : "docker stack deploy";
+std::string stackSource(const api::Stack& stack) {
+  if (const auto& app = stack.origin)
+    return app->catalog + "/" + app->name + "@" + app->version +
+           (app->upgrade.empty() ? "" : " (" + app->upgrade + " is available)");
+  if (stack.git) return stack.git->url;
+  return stack.revision ? "files" : "docker stack deploy";
 }
 
-std::string readyServices(const Json& stack) {
-  const auto services = base::elements(stack, "Services");
-  const auto ready = std::ranges::count_if(
-      services, [](const Json& each) { return base::text(each, "State") == "ready"; });
-  return std::to_string(ready) + "/" + std::to_string(services.size());
+std::string readyServices(const api::Stack& stack) {
+  const auto ready = std::ranges::count(stack.services, "ready", &api::StackService::state);
+  return std::to_string(ready) + "/" + std::to_string(stack.services.size());
 }
 
-std::string stackError(const Json& stack) {
-  const std::string ofSync = textOf(base::child(stack, "Git"), "Error");
-  return ofSync.empty() ? textOf(stack, "Error") : ofSync;
+std::string stackError(const api::Stack& stack) {
+  return stack.git && !stack.git->error.empty() ? stack.git->error : stack.error;
 }
 
 int listStacks(Context& context) {
-  const rapidjson::Document all = context.client.get("/drover/stacks");
-  printList(context, base::elements(all),
-            {{"NAME", field("Name")},
-             {"REVISION", field("Revision")},
-             {"STATE", field("State")},
+  const auto all = context.client.get<std::vector<api::Stack>>("/drover/stacks");
+  printList(context, all.items(),
+            {{"NAME", &api::Stack::name},
+             {"REVISION", &api::Stack::revision},
+             {"STATE", &api::Stack::state},
              {"READY", readyServices},
              {"SOURCE", stackSource},
              {"ERROR", stackError}});
   return exitSuccess;
 }
 
-std::string revisionAge(const Json& revision) {
-  return base::ageOf(std::time(nullptr) -
-                     base::parseTime(textOf(revision, "CreatedAt"), 0).value_or(0));
+std::string revisionAge(const api::Revision& revision) {
+  return base::ageOf(std::time(nullptr) - base::parseTime(revision.createdAt, 0).value_or(0));
 }
 
-std::string revisionSource(const Json& revision) {
-  if (base::number(revision, "RollbackTo")) return "rollback to " + textOf(revision, "RollbackTo");
-  const std::string origin = textOf(revision, "Origin"), kind = textOf(revision, "Source");
+std::string revisionSource(const api::Revision& revision) {
+  if (revision.rollbackTo) return "rollback to " + cellText(revision.rollbackTo);
+  const std::string origin = revision.origin, kind = revision.source;
   return kind == "git" ? "commit " + origin.substr(origin.rfind('@') + 1, 12)
                        : (origin.empty() ? kind : origin);
 }
 
 int showHistory(Context& context) {
-  const rapidjson::Document all = context.client.get(stackPath(context.operands[0]) + "/revisions");
-  printList(context, base::elements(all),
-            {{"REVISION", field("Number")},
+  const auto all =
+      context.client.get<std::vector<api::Revision>>(stackPath(context.operands[0]) + "/revisions");
+  printList(context, all.items(),
+            {{"REVISION", &api::Revision::number},
              {"AGE", revisionAge},
-             {"AUTHOR", field("Author")},
-             {"STATE", field("State")},
+             {"AUTHOR", &api::Revision::author},
+             {"STATE", &api::Revision::state},
              {"SOURCE", revisionSource},
-             {"MESSAGE", field("Message")},
-             {"ERROR", field("Error")}});
+             {"MESSAGE", &api::Revision::message},
+             {"ERROR", &api::Revision::error}});
   return exitSuccess;
 }
 
@@ -174,26 +168,26 @@ int showDiff(Context& context) {
     target +=
         "/diff?from=" + escaped(context.value("from")) + "&to=" + escaped(context.value("to"));
   const rapidjson::Document response = context.client.get(target);
-  const Json& changes = base::child(response, isManual ? "Drift" : "Changes");
-  if (printedAsJson(context, changes)) return exitSuccess;
-  printChanges(context, base::elements(changes));
-  if (isManual && base::elements(changes).empty())
-    context.err << "The stack has no manual changes.\n";
+  const Json& sent = base::child(response, isManual ? "Drift" : "Changes");
+  if (printedAsJson(context, sent)) return exitSuccess;
+  const auto changes = base::decodeJson<std::vector<api::Change>>(sent);
+  printChanges(context, changes);
+  if (isManual && changes.empty()) context.err << "The stack has no manual changes.\n";
   return exitSuccess;
 }
 
 int rollBackStack(Context& context) {
   return requestPlan(
-      context, stackPath(context.operands[0]) + "/rollback?to=" + escaped(context.value("to")),
-      "{}");
+      context, stackPath(context.operands[0]) + "/rollback?to=" + escaped(context.value("to")), {});
 }
 
 int syncStack(Context& context) {
-  return requestPlan(context, stackPath(context.operands[0]) + "/sync", "{}");
+  return requestPlan(context, stackPath(context.operands[0]) + "/sync", {});
 }
 
 int exportStack(Context& context) {
-  context.out << textOf(context.client.get(stackPath(context.operands[0]) + "/export"), "File");
+  context.out
+      << context.client.get<api::ExportedStack>(stackPath(context.operands[0]) + "/export").file;
   return exitSuccess;
 }
 
@@ -223,12 +217,12 @@ void awaitReadyServices(Context& context, const std::string& stack) {
   constexpr std::chrono::seconds stableFor(5);
   auto lastPending = std::chrono::steady_clock::now();
   waitUntil(context, readyWithin, [&]() -> std::string {
-    const rapidjson::Document found = context.client.get(stackPath(stack));
+    const auto found = context.client.get<api::Stack>(stackPath(stack));
     std::string pending;
-    for (const Json& each : base::elements(found, "Services")) {
-      const std::string_view state = base::text(each, "State");
-      const std::string why = "service " + textOf(each, "Name") + ": " +
-                              (state == "stopped" ? "it is stopped" : textOf(each, "Message"));
+    for (const api::StackService& each : found.services) {
+      const std::string_view state = each.state;
+      const std::string why =
+          "service " + each.name + ": " + (state == "stopped" ? "it is stopped" : each.message);
       if (state == "failed") throw std::runtime_error(printable(why));
       if (state != "ready" && pending.empty()) pending = why;
     }

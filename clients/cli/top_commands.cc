@@ -4,108 +4,112 @@
 #include <cstdio>
 
 #include "base/size.h"
+#include "clients/api/monitoring.h"
 #include "clients/cli/output.h"
 
 namespace cli {
 namespace {
 
-double usageIn(const Json& item, const char* name) {
-  const Json& value = base::child(item, name);
-  return value.IsNumber() ? std::clamp(value.GetDouble(), 0.0, 1e19) : 0;
+uint64_t wholeNumber(double number) {
+  return static_cast<uint64_t>(std::clamp(number, 0.0, 1e19));
 }
 
-Column decimalColumn(const char* header, const char* name, double factor, const char* unit) {
-  return {header, [=](const Json& item) {
-            char text[48];
-            std::snprintf(text, sizeof text, "%.1f%s", usageIn(item, name) * factor, unit);
-            return std::string(text);
-          }};
+// These return functions for columns.
+auto decimalCell(auto member, double factor, const char* unit) {
+  return [=](const auto& item) {
+    char text[48];
+    std::snprintf(text, sizeof text, "%.1f%s", std::clamp(item.*member, 0.0, 1e19) * factor, unit);
+    return std::string(text);
+  };
+}
+
+auto wholeCell(auto member) {
+  return [=](const auto& item) { return wholeNumber(item.*member); };
 }
 
 // Shows "FIRST / SECOND". A limit of 0 is none, and is left out.
-Column sizesColumn(const char* header, const char* first, const char* second, bool isLimit) {
-  return {header, [=](const Json& item) {
-            std::string text = base::shortSize(static_cast<uint64_t>(usageIn(item, first)));
-            const auto other = static_cast<uint64_t>(usageIn(item, second));
-            return isLimit && other == 0 ? text : text + " / " + base::shortSize(other);
-          }};
+auto sizesCell(auto first, auto second, bool isLimit) {
+  return [=](const auto& item) {
+    std::string text = base::shortSize(wholeNumber(item.*first));
+    const uint64_t other = wholeNumber(item.*second);
+    return isLimit && other == 0 ? text : text + " / " + base::shortSize(other);
+  };
 }
 
+template <class T>
 struct TopView {
-  const char* list;
-  std::vector<Column> columns;
-  std::map<std::string, const char*> sortKeys;  // to members
+  std::vector<T> api::Stats::*list;
+  Columns<T> columns;
+  std::map<std::string, double T::*> sortKeys;  // null for the name
   std::string defaultSort;
 };
 
-TopView topViewOf(const Context& context) {
-  if (context.has("nodes") && context.has("routes"))
-    throw UsageError("--nodes and --routes cannot be combined");
-  const Column name{"NAME", field("Name")};
-  if (context.has("routes")) {
-    return {
-        "Routes",
-        {name, decimalColumn("REQUESTS/S", "Requests", 1, ""),
-         decimalColumn("ERRORS/S", "Errors", 1, ""),
-         decimalColumn("LATENCY", "Latency", 1000, "ms")},
-        {{"name", "Name"}, {"requests", "Requests"}, {"errors", "Errors"}, {"latency", "Latency"}},
-        "requests"};
-  }
-  const Column cpu = decimalColumn("CPU", "CPU", 100, "%");
-  const Column network = sizesColumn("NET IN/OUT PER S", "NetworkIn", "NetworkOut", false);
-  const Column block = sizesColumn("BLOCK IN/OUT PER S", "DiskRead", "DiskWrite", false);
-  const std::map<std::string, const char*> sortKeys{
-      {"name", "Name"}, {"cpu", "CPU"}, {"memory", "Memory"}};
-  if (context.has("nodes")) {
-    return {"Nodes",
-            {name,
-             cpu,
-             {"CPUS", field("CPUs")},
-             decimalColumn("LOAD", "Load", 1, ""),
-             sizesColumn("MEMORY", "Memory", "MemoryTotal", true),
-             sizesColumn("DISK", "Disk", "DiskTotal", true),
-             network,
-             block},
-            sortKeys,
-            "cpu"};
-  }
-  return {"Containers",
-          {name,
-           {"NODE", field("Node")},
-           {"STACK", field("Stack")},
-           cpu,
-           sizesColumn("MEMORY", "Memory", "MemoryLimit", true),
-           network,
-           block,
-           {"PIDS", field("Processes")}},
-          sortKeys,
-          "cpu"};
-}
-
 // Numbers descend. Names ascend, and break ties.
-void sortByUsage(Json& list, const char* member) {
-  std::sort(list.Begin(), list.End(), [member](const Json& a, const Json& b) {
-    return std::pair(-usageIn(a, member), base::text(a, "Name")) <
-           std::pair(-usageIn(b, member), base::text(b, "Name"));
-  });
-}
-
-int showTop(Context& context) {
-  const TopView view = topViewOf(context);
+template <class T>
+int printUsage(Context& context, const TopView<T>& view) {
   const auto sortKey = view.sortKeys.find(context.value("sort", view.defaultSort));
   if (sortKey == view.sortKeys.end()) {
     Words keys;
     for (const auto& [key, member] : view.sortKeys) keys.push_back(key);
     throw UsageError("--sort must be one of " + joined(keys));
   }
-  rapidjson::Document stats = context.client.get("/drover/stats");
-  if (base::child(stats, view.list).IsArray()) sortByUsage(stats[view.list], sortKey->second);
-  printList(context, base::elements(stats, view.list), view.columns);
-  Words warnings;
-  for (const std::string& node : base::texts(stats, "Unreachable"))
-    warnings.push_back("node " + node + " is unreachable; its usage is not included");
-  printWarnings(context, warnings);
+  const auto stats = context.client.get<api::Stats>("/drover/stats");
+  std::vector<Item<T>> items = stats.items(stats.*view.list);
+  std::ranges::sort(items, {}, [member = sortKey->second](const Item<T>& each) {
+    return std::pair(member ? -(each.value->*member) : 0, std::string_view(each.value->name));
+  });
+  printList(context, items, view.columns);
+  for (const std::string& node : stats.unreachable)
+    printWarnings(context, {"node " + node + " is unreachable; its usage is not included"});
   return exitSuccess;
+}
+
+int showTop(Context& context) {
+  using Route = api::RouteStats;
+  using Node = api::NodeStats;
+  using Container = api::ContainerStats;
+  using api::Usage;
+  if (context.has("nodes") && context.has("routes"))
+    throw UsageError("--nodes and --routes cannot be combined");
+  if (context.has("routes"))
+    return printUsage<Route>(context, {&api::Stats::routes,
+                                       {{"NAME", &Route::name},
+                                        {"REQUESTS/S", decimalCell(&Route::requests, 1, "")},
+                                        {"ERRORS/S", decimalCell(&Route::errors, 1, "")},
+                                        {"LATENCY", decimalCell(&Route::latency, 1000, "ms")}},
+                                       {{"name", nullptr},
+                                        {"requests", &Route::requests},
+                                        {"errors", &Route::errors},
+                                        {"latency", &Route::latency}},
+                                       "requests"});
+  const auto cpu = decimalCell(&Usage::cpu, 100, "%");
+  const auto network = sizesCell(&Usage::networkIn, &Usage::networkOut, false);
+  const auto block = sizesCell(&Usage::diskRead, &Usage::diskWrite, false);
+  if (context.has("nodes"))
+    return printUsage<Node>(context,
+                            {&api::Stats::nodes,
+                             {{"NAME", &Node::name},
+                              {"CPU", cpu},
+                              {"CPUS", wholeCell(&Node::cpus)},
+                              {"LOAD", decimalCell(&Node::load, 1, "")},
+                              {"MEMORY", sizesCell(&Node::memory, &Node::memoryTotal, true)},
+                              {"DISK", sizesCell(&Node::disk, &Node::diskTotal, true)},
+                              {"NET IN/OUT PER S", network},
+                              {"BLOCK IN/OUT PER S", block}},
+                             {{"name", nullptr}, {"cpu", &Usage::cpu}, {"memory", &Usage::memory}},
+                             "cpu"});
+  return printUsage<Container>(
+      context, {&api::Stats::containers,
+                {{"NAME", &Container::name},
+                 {"NODE", &Container::node},
+                 {"STACK", &Container::stack},
+                 {"CPU", cpu},
+                 {"MEMORY", sizesCell(&Container::memory, &Container::memoryLimit, true)},
+                 {"NET IN/OUT PER S", network},
+                 {"BLOCK IN/OUT PER S", block},
+                 {"PIDS", wholeCell(&Container::processes)}},
+                {{"name", nullptr}, {"cpu", &Usage::cpu}, {"memory", &Usage::memory}},
+                "cpu"});
 }
 
 }  // namespace

@@ -2,63 +2,73 @@
 
 #include <ostream>
 
+#include "clients/api/access.h"
+#include "clients/api/signin.h"
 #include "clients/cli/access.h"
 #include "clients/cli/prompts.h"
 
 namespace cli {
 namespace {
 
-std::string userStatus(const Json& user) {
-  return base::isTrue(user, "Disabled") ? "disabled" : "enabled";
+std::string userStatus(const api::User& user) {
+  return user.isDisabled ? "disabled" : "enabled";
+}
+
+std::string userRoles(const api::User& user) {
+  return user.isAdmin ? "admin" : rolesText(user.roles);
+}
+
+api::NewPassword givenPassword(Context& context) {
+  if (!context.has("password-stdin")) return {};
+  return {readPassword(context, "")};
 }
 
 // Creates or resets a user, with the password from stdin or with a link for choosing one.
-int postUser(Context& context, const std::string& path, base::JsonWriter& json) {
-  if (context.has("password-stdin")) json.member("Password", readPassword(context, ""));
-  const rapidjson::Document user = context.client.post(path, json.endObject().text());
-  const std::string name = printable(textOf(user, "Name")), link = printable(textOf(user, "Link"));
-  if (printedAsJson(context, user)) return reportUnreachable(context, user);
+int postUser(Context& context, const std::string& path, const std::string& body) {
+  const auto user = context.client.post<api::LocalUser>(path, body);
+  const std::string name = printable(user.name), link = printable(cellText(user.link));
+  if (printedAsJson(context, user.sent)) return reportUnreachable(context, user);
   context.out << (link.empty() ? name : link) << "\n";
   if (!link.empty())
     context.err << "Send this link to " << name << ". It sets the password once, in a browser or "
                 << "with: docker drover login 'LINK'\n";
-  if (const std::string warning = printable(textOf(user, "Warning")); !warning.empty())
+  if (const std::string warning = printable(cellText(user.warning)); !warning.empty())
     context.err << "WARNING: " << warning << "\n";
   return reportUnreachable(context, user);
 }
 
 int createUser(Context& context) {
-  base::JsonWriter json;
-  json.object().member("Name", context.operands[0]).member("Admin", context.has("admin"));
-  return postUser(context, accessPath("users"), json);
+  const api::NewUser user{givenPassword(context), context.operands[0], context.has("admin")};
+  return postUser(context, accessPath("users"), base::encodeRequest(user));
 }
 
 int resetUser(Context& context) {
-  base::JsonWriter json;
-  return postUser(context, accessPath("users", context.operands[0]) + "/reset", json.object());
+  const std::string path = accessPath("users", context.operands[0]) + "/reset";
+  return postUser(context, path, base::encodeRequest(givenPassword(context)));
 }
 
 int listUsers(Context& context) {
-  const rapidjson::Document all = context.client.get(accessPath("users"));
-  printList(context, base::elements(all),
-            {{"NAME", field("Name")},
+  const auto all = context.client.get<std::vector<api::User>>(accessPath("users"));
+  printList(context, all.items(),
+            {{"NAME", &api::User::name},
              {"STATUS", userStatus},
-             {"ROLES", rolesText},
-             {"CREATED", dateField("CreatedAt")}});
+             {"ROLES", userRoles},
+             {"CREATED", dateField(&api::User::createdAt)}});
   return exitSuccess;
 }
 
 int inspectUser(Context& context) {
-  printDetails(context, context.client.get(accessPath("users", context.operands[0])),
-               {{"ID", field("ID")},
-                {"Name", field("Name")},
-                {"Provider", field("Provider")},
-                {"Status", userStatus},
-                {"Has password", yesNoField("HasPassword")},
-                {"Roles", rolesText},
-                {"Groups", field("Groups")},
-                {"Created", dateField("CreatedAt")},
-                {"Signed in", dateField("SignedInAt")}});
+  const auto user = context.client.get<api::User>(accessPath("users", context.operands[0]));
+  printDetails(context, user.sent,
+               {{"ID", user.id},
+                {"Name", user.name},
+                {"Provider", user.provider},
+                {"Status", userStatus(user)},
+                {"Has password", cellText(user.hasPassword)},
+                {"Roles", userRoles(user)},
+                {"Groups", joined(user.groups)},
+                {"Created", dateText(user.createdAt)},
+                {"Signed in", dateText(user.signedInAt)}});
   return exitSuccess;
 }
 
@@ -66,18 +76,18 @@ std::string grantsPath(const std::string& user) {
   return accessPath("grants") + "?user=" + escaped(user);
 }
 
-std::vector<Column> grantColumns() {
-  return {{"ID", field("ID")},           {"KIND", field("Kind")},
-          {"SUBJECT", field("Subject")}, {"ENVIRONMENT", field("Environment")},
-          {"ROLE", field("Role")},       {"CREATED BY", field("CreatedBy")}};
+Columns<api::Grant> grantColumns() {
+  return {{"ID", &api::Grant::id},           {"KIND", &api::Grant::kind},
+          {"SUBJECT", &api::Grant::subject}, {"ENVIRONMENT", &api::Grant::environment},
+          {"ROLE", &api::Grant::role},       {"CREATED BY", &api::Grant::createdBy}};
 }
 
-std::string grantTable(const Json& grants) {
+std::string grantTable(const std::vector<api::Grant>& grants) {
   Rows rows(1);
-  for (const Column& each : grantColumns()) rows[0].push_back(each.header);
-  for (const Json& grant : base::elements(grants)) {
+  for (const auto& each : grantColumns()) rows[0].push_back(each.header);
+  for (const api::Grant& grant : grants) {
     rows.emplace_back();
-    for (const Column& each : grantColumns()) rows.back().push_back(printable(each.text(grant)));
+    for (const auto& each : grantColumns()) rows.back().push_back(printable(each.text(grant)));
   }
   return aligned(rows);
 }
@@ -87,9 +97,9 @@ std::string remainingGrants(Context& context) {
   std::string text;
   for (const std::string& user : context.operands) {
     try {
-      const std::string name = textOf(context.client.get(accessPath("users", user)), "Name");
-      const rapidjson::Document grants = context.client.get(grantsPath(name));
-      if (base::elements(grants).empty()) continue;
+      const std::string name = context.client.get<api::User>(accessPath("users", user)).name;
+      const auto grants = context.client.get<std::vector<api::Grant>>(grantsPath(name));
+      if (grants.empty()) continue;
       text += "WARNING: the access that " + printable(name) + " has given to others stays:\n" +
               grantTable(grants) + "To end it, run: docker drover user grants --revoke " +
               printable(name) + "\n";
@@ -107,18 +117,16 @@ int showGrants(Context& context) {
   if (context.has("revoke") && context.has("filter"))
     throw UsageError("--revoke ends all grants, and takes no --filter");
   const std::string path = grantsPath(context.operands[0]);
-  const rapidjson::Document grants = context.client.get(path);
-  printList(context, base::elements(grants), grantColumns());
-  if (!context.has("revoke") || base::elements(grants).empty()) return exitSuccess;
+  const auto grants = context.client.get<std::vector<api::Grant>>(path);
+  printList(context, grants.items(), grantColumns());
+  if (!context.has("revoke") || grants.empty()) return exitSuccess;
   confirm(context, "Revoke all of these? People and programs that use them lose their access.");
-  const Response response = context.client.call(Request{"DELETE", path});
-  return reportUnreachable(context, base::parseJson(response.body));
+  return reportUnreachable(context, context.client.call<api::RevokedGrants>({"DELETE", path}));
 }
 
 template <bool isDisabled>
 int setDisabled(Context& context) {
-  const std::string body =
-      base::JsonWriter().object().member("Disabled", isDisabled).endObject().text();
+  const std::string body = base::encodeRequest(api::UserUpdate{isDisabled});
   const int status = revokeEach(context, [&](const std::string& name) {
     return Request{"POST", accessPath("users", name) + "/update", body};
   });
@@ -138,21 +146,21 @@ int removeUsers(Context& context) {
 }
 
 int createAccount(Context& context) {
-  base::JsonWriter json;
-  json.object().member("Name", context.operands[0]).member("Role", requiredOption(context, "role"));
-  json.member("Environment", chosenEnvironment(context)).endObject();
-  const rapidjson::Document account = context.client.post(accessPath("accounts"), json.text());
-  if (!printedAsJson(context, account)) context.out << printable(textOf(account, "Name")) << "\n";
+  const std::string role = requiredOption(context, "role");
+  const api::NewAccount asked{context.operands[0], chosenEnvironment(context), role};
+  const auto account =
+      context.client.post<api::Account>(accessPath("accounts"), base::encodeRequest(asked));
+  if (!printedAsJson(context, account.sent)) context.out << printable(account.name) << "\n";
   return exitSuccess;
 }
 
 int listAccounts(Context& context) {
-  const rapidjson::Document all = listInEnvironment(context, "accounts");
-  printList(context, base::elements(all),
-            {{"NAME", field("Name")},
-             {"ENVIRONMENT", field("Environment")},
-             {"ROLE", field("Role")},
-             {"CREATED", dateField("CreatedAt")}});
+  const auto all = context.client.get<std::vector<api::Account>>(listPath(context, "accounts"));
+  printList(context, all.items(),
+            {{"NAME", &api::Account::name},
+             {"ENVIRONMENT", &api::Account::environment},
+             {"ROLE", &api::Account::role},
+             {"CREATED", dateField(&api::Account::createdAt)}});
   return exitSuccess;
 }
 

@@ -8,6 +8,7 @@
 #include "base/duration.h"
 #include "base/size.h"
 #include "base/wall_clock.h"
+#include "clients/api/storage.h"
 #include "clients/cli/jobs.h"
 
 namespace cli {
@@ -35,50 +36,48 @@ std::string snapshotPath(const SnapshotReference& reference) {
   return volumePath(reference.volume, "snapshots/") + escaped(reference.snapshot);
 }
 
-std::function<std::string(const Json&)> timeAgoField(const char* name) {
-  return [name](const Json& item) -> std::string {
-    const std::optional<int64_t> time = base::parseTime(textOf(item, name), 0);
+auto timeAgoField(std::string api::VolumeStatus::*member) {
+  return [member](const api::VolumeStatus& volume) -> std::string {
+    const std::optional<int64_t> time = base::parseTime(volume.*member, 0);
     return time ? base::ageOf(base::unixTime() - *time) + " ago" : "";
   };
 }
 
-std::string replicasWithAges(const Json& volume) {
+std::string replicasWithAges(const api::VolumeStatus& volume) {
   Words replicas;
-  for (const Json& each : base::elements(volume, "Replicas")) {
-    const Json& age = base::child(each, "AgeSeconds");
-    const bool isSynced = age.IsInt64() && age.GetInt64() >= 0;
-    replicas.push_back(textOf(each, "Node") + " (" +
-                       (isSynced ? base::ageOf(age.GetInt64()) : "not synced") + ")");
-  }
+  for (const api::Replica& each : volume.replicas)
+    replicas.push_back(each.node + " (" +
+                       (each.ageSeconds >= 0 ? base::ageOf(each.ageSeconds) : "not synced") + ")");
   return joined(replicas);
 }
 
 // Prints the volume's warnings with its name.
-void printVolumeWarnings(Context& context, const Json& volume) {
-  for (const std::string& each : base::texts(volume, "Warnings"))
-    printWarnings(context, {"volume " + textOf(volume, "Name") + ": " + each});
+void printVolumeWarnings(Context& context, const api::VolumeStatus& volume) {
+  for (const std::string& each : volume.warnings)
+    printWarnings(context, {"volume " + volume.name + ": " + each});
 }
 
 int listVolumes(Context& context) {
-  const rapidjson::Document all =
-      context.client.get(context.has("removed") ? "/drover/volumes?removed=1" : "/drover/volumes");
-  std::vector<Column> columns{{"NAME", field("Name"), SIZE_MAX},
-                              {"HOME", field("Home")},
-                              {"STATE", field("State")},
-                              {"REPLICAS", replicasWithAges},
-                              {"LAST SNAPSHOT", timeAgoField("LastSnapshot")},
-                              {"LAST BACKUP", timeAgoField("LastBackup")},
-                              {"VERIFIED RESTORE", timeAgoField("LastVerifiedRestore")},
-                              {"ERROR", field("LastError")}};
+  const auto all = context.client.get<std::vector<api::VolumeStatus>>(
+      context.has("removed") ? "/drover/volumes?removed=1" : "/drover/volumes");
+  Columns<api::VolumeStatus> columns{
+      {"NAME", &api::VolumeStatus::name, SIZE_MAX},
+      {"HOME", &api::VolumeStatus::home},
+      {"STATE", &api::VolumeStatus::state},
+      {"REPLICAS", replicasWithAges},
+      {"LAST SNAPSHOT", timeAgoField(&api::VolumeStatus::lastSnapshot)},
+      {"LAST BACKUP", timeAgoField(&api::VolumeStatus::lastBackup)},
+      {"VERIFIED RESTORE", timeAgoField(&api::VolumeStatus::lastVerifiedRestore)},
+      {"ERROR", &api::VolumeStatus::lastError}};
   if (context.has("removed")) {
     // A new volume can have the same name.
-    columns.insert(columns.begin() + 1, {"ID", field("ID"), SIZE_MAX});
-    columns.insert(columns.end() - 1, {"REMOVED", timeAgoField("RemovedAt")});
+    columns.insert(columns.begin() + 1, {"ID", &api::VolumeStatus::id, SIZE_MAX});
+    columns.insert(columns.end() - 1, {"REMOVED", timeAgoField(&api::VolumeStatus::removedAt)});
   }
-  printList(context, base::elements(all), columns);
+  printList(context, all.items(), columns);
   if (context.has("quiet") || context.has("filter") || context.value("format") == "json")
     return exitSuccess;
-  for (const Json& each : base::elements(all)) printVolumeWarnings(context, each);
+  for (const api::VolumeStatus& each : all) printVolumeWarnings(context, each);
   return exitSuccess;
 }
 
@@ -96,52 +95,46 @@ int updateVolume(Context& context) {
   for (const std::string& each : context.values("label-rm"))
     removed.push_back(withLabelPrefix(each));
   if (added.empty() && removed.empty()) throw UsageError("--label-add or --label-rm is required");
-  base::JsonWriter json;
-  json.object().members("Add", added).members("Remove", removed).endObject();
-  const rapidjson::Document volume =
-      context.client.post(volumePath(context.operands[0], "update"), json.text());
+  const auto volume = context.client.post<api::VolumeStatus>(
+      volumePath(context.operands[0], "update"),
+      base::encodeRequest(api::VolumeUpdate{added, removed}));
   printVolumeWarnings(context, volume);
-  if (!printedAsJson(context, volume)) context.out << context.operands[0] << "\n";
+  if (!printedAsJson(context, volume.sent)) context.out << context.operands[0] << "\n";
   return exitSuccess;
 }
 
 int snapshotVolume(Context& context) {
-  base::JsonWriter json;
-  json.object().member("Name", context.value("name")).member("Backup", context.has("backup"));
-  if (context.has("only")) json.member("Only", true);
-  return runJob(context, volumePath(context.operands[0], "snapshots"), json.endObject().text());
+  const api::NewSnapshot asked{context.value("name"), context.has("backup"), context.has("only")};
+  return runJob(context, volumePath(context.operands[0], "snapshots"), base::encodeRequest(asked));
 }
 
-std::string snapshotTime(const Json& snapshot) {
-  const std::optional<int64_t> time = base::parseTime(textOf(snapshot, "Time"), 0);
+std::string snapshotTime(const api::Snapshot& snapshot) {
+  const std::optional<int64_t> time = base::parseTime(snapshot.time, 0);
   return time ? dateOf(static_cast<uint64_t>(*time)) : "";
 }
 
-std::string snapshotProblem(const Json& snapshot) {
-  const Words targets = base::texts(snapshot, "DamagedOn");
-  if (!targets.empty()) return "damaged on " + joined(targets);
-  const std::string lacking = textOf(snapshot, "LackedBy");
-  return lacking.empty() ? "" : "incomplete: " + lacking + " lacks it";
+std::string snapshotProblem(const api::Snapshot& snapshot) {
+  if (!snapshot.damagedOn.empty()) return "damaged on " + joined(snapshot.damagedOn);
+  return snapshot.lackedBy.empty() ? "" : "incomplete: " + snapshot.lackedBy + " lacks it";
 }
 
 int listSnapshots(Context& context) {
-  const rapidjson::Document list = context.client.get(volumePath(
+  const auto list = context.client.get<api::SnapshotList>(volumePath(
       context.operands[0], context.has("backups") ? "snapshots?backups=1" : "snapshots"));
-  std::vector<Column> columns{
-      {"ID", field("ID")},
-      {"NAME", field("Name")},
+  Columns<api::Snapshot> columns{
+      {"ID", &api::Snapshot::id},
+      {"NAME", &api::Snapshot::name},
       {"CREATED", snapshotTime},
-      {"SIZE", [](const Json& each) { return base::shortSize(base::number(each, "Size")); }},
-      {"NODES", field("Nodes")}};
-  if (context.has("backups")) columns.push_back({"TARGETS", field("Targets")});
+      {"SIZE", [](const api::Snapshot& each) { return base::shortSize(each.size); }},
+      {"NODES", &api::Snapshot::nodes}};
+  if (context.has("backups")) columns.push_back({"TARGETS", &api::Snapshot::targets});
   columns.push_back(
-      {"DIVERGED", [](const Json& each) { return base::isTrue(each, "Diverged") ? "yes" : ""; }});
-  const auto snapshots = base::elements(list, "Snapshots");
-  if (std::ranges::any_of(snapshots,
-                          [](const Json& each) { return !snapshotProblem(each).empty(); }))
+      {"DIVERGED", [](const api::Snapshot& each) { return each.isDiverged ? "yes" : ""; }});
+  if (std::ranges::any_of(list.snapshots,
+                          [](const api::Snapshot& each) { return !snapshotProblem(each).empty(); }))
     columns.push_back({"PROBLEM", snapshotProblem});
-  printList(context, snapshots, columns);
-  printWarnings(context, base::texts(list, "Warnings"));
+  printList(context, list.items(list.snapshots), columns);
+  printWarnings(context, list.warnings);
   return exitSuccess;
 }
 
@@ -160,11 +153,10 @@ int forgetSnapshot(Context& context) {
 // Returns "volume NAME", or "volumes A, B" for a group.
 std::string rolledBackVolumes(Context& context, const std::string& volume) {
   if (context.has("only") || context.has("force")) return "volume " + volume;
-  const rapidjson::Document all = context.client.get("/drover/volumes");
-  for (const Json& each : base::elements(all)) {
-    const Words group = base::texts(each, "Group");
-    if (textOf(each, "Name") == volume && group.size() > 1)
-      return "volumes " + printable(joined(group));
+  const auto all = context.client.get<std::vector<api::VolumeStatus>>("/drover/volumes");
+  for (const api::VolumeStatus& each : all) {
+    if (each.name == volume && each.group.size() > 1)
+      return "volumes " + printable(joined(each.group));
   }
   return "volume " + volume;
 }
@@ -173,22 +165,24 @@ int restoreVolume(Context& context) {
   const auto [volume, snapshot] = parseSnapshotReference(context.operands[0]);
   if (!snapshot.empty() && context.has("at"))
     throw UsageError("use either VOLUME@SNAPSHOT or --at, not both");
-  base::JsonWriter json;
-  json.object().member("Snapshot", snapshot == "latest" ? "" : snapshot);
-  for (const auto& [option, member] : {std::pair{"at", "At"}, {"to", "To"}, {"node", "Node"}}) {
-    if (!context.has(option)) continue;
-    // An unset shell variable must not turn a copy into a rollback, or select another snapshot.
-    if (context.value(option).empty()) throw UsageError(std::string("--") + option + " is empty");
-    json.member(member, context.value(option));
+  // An unset shell variable must not turn a copy into a rollback, or select another snapshot.
+  for (const char* option : {"at", "to", "node"}) {
+    if (givenText(context, option) == "")
+      throw UsageError(std::string("--") + option + " is empty");
   }
-  if (context.has("only")) json.member("Only", true);
+  api::VolumeRestore asked{snapshot == "latest" ? "" : snapshot,
+                           context.value("to"),
+                           context.value("node"),
+                           {},
+                           context.has("only")};
+  if (context.has("at")) asked.at.text = base::encodeJson(context.value("at"));
   if (!context.has("to")) {
     std::string source = snapshot.empty() ? "its latest snapshot" : "snapshot " + snapshot;
     if (context.has("at")) source += " as of " + context.value("at");
     confirm(context, "Replace the content of " + rolledBackVolumes(context, volume) + " with " +
                          source + "? The current content is saved in a snapshot first.");
   }
-  return runJob(context, volumePath(volume, "restore"), json.endObject().text());
+  return runJob(context, volumePath(volume, "restore"), base::encodeRequest(asked));
 }
 
 int exportVolume(Context& context) {
@@ -214,7 +208,7 @@ int exportVolume(Context& context) {
 
 int verifyVolume(Context& context) {
   const std::string path = volumePath(context.operands[0], "verify");
-  return context.has("drill") ? runJob(context, path, R"({"Drill":true})") : runJob(context, path);
+  return runJob(context, path, base::encodeRequest(api::VolumeVerification{context.has("drill")}));
 }
 
 int acceptVolume(Context& context) {
@@ -226,9 +220,8 @@ int acceptVolume(Context& context) {
 }
 
 int moveVolume(Context& context) {
-  base::JsonWriter json;
-  json.object().member("Node", context.operands[1]).endObject();
-  return runJob(context, volumePath(context.operands[0], "move"), json.text());
+  const api::VolumeMove asked{context.operands[1]};
+  return runJob(context, volumePath(context.operands[0], "move"), base::encodeRequest(asked));
 }
 
 int promoteReplica(Context& context) {
@@ -236,9 +229,8 @@ int promoteReplica(Context& context) {
     throw UsageError(
         "--accept-loss is required: writes since the replica's last sync are lost. \"docker drover "
         "volume ls\" shows the age of each replica");
-  base::JsonWriter json;
-  json.object().member("Node", context.value("node")).member("AcceptLoss", true).endObject();
-  return runJob(context, volumePath(context.operands[0], "promote"), json.text());
+  const api::VolumePromotion asked{.node = context.value("node"), .acceptsLoss = true};
+  return runJob(context, volumePath(context.operands[0], "promote"), base::encodeRequest(asked));
 }
 
 }  // namespace

@@ -2,6 +2,7 @@
 
 #include <ostream>
 
+#include "clients/api/webhooks.h"
 #include "clients/cli/output.h"
 
 namespace cli {
@@ -11,11 +12,10 @@ constexpr const char* webhookRoute = "/drover/webhooks";
 
 // The API takes a whole ID, but the table shows its start.
 std::string webhookPath(Client& client, const std::string& prefix) {
-  const rapidjson::Document all = client.get(webhookRoute);
+  const auto all = client.get<std::vector<api::Webhook>>(webhookRoute);
   Words matches;
-  for (const Json& each : base::elements(all)) {
-    if (!prefix.empty() && base::text(each, "ID").starts_with(prefix))
-      matches.push_back(textOf(each, "ID"));
+  for (const api::Webhook& each : all) {
+    if (!prefix.empty() && each.id.starts_with(prefix)) matches.push_back(each.id);
   }
   if (matches.empty()) throw std::runtime_error("no such webhook: " + prefix);
   if (matches.size() > 1)
@@ -24,58 +24,51 @@ std::string webhookPath(Client& client, const std::string& prefix) {
 }
 
 int createWebhook(Context& context) {
-  base::JsonWriter json;
-  const std::string& action = context.operands[0];
-  json.object().member("Action", action);
-  if (context.operands.size() > 1)
-    json.member(action == "sync"         ? "Stack"
-                : action == "scale-pool" ? "Pool"
-                                         : "Service",
-                context.operands[1]);
-  for (const auto& [option, member] : {std::pair{"by", "By"}, {"min", "Min"}, {"max", "Max"}}) {
-    if (context.has(option)) json.member(member, numberOption(context, option, 0));
-  }
-  const rapidjson::Document created = context.client.post(webhookRoute, json.endObject().text());
-  if (printedAsJson(context, created)) return exitSuccess;
-  context.out << textOf(created, "Token") << "\n";
-  context.err << "Created webhook " << textOf(created, "ID").substr(0, 12)
+  api::NewWebhook asked;
+  asked.action = context.operands[0];
+  std::string& object = asked.action == "sync"         ? asked.stack
+                        : asked.action == "scale-pool" ? asked.pool
+                                                       : asked.service;
+  if (context.operands.size() > 1) object = context.operands[1];
+  asked.by = givenNumber(context, "by");
+  asked.min = givenNumber(context, "min");
+  asked.max = givenNumber(context, "max");
+  const auto created =
+      context.client.post<api::WebhookToken>(webhookRoute, base::encodeRequest(asked));
+  if (printedAsJson(context, created.sent)) return exitSuccess;
+  context.out << created.token << "\n";
+  context.err << "Created webhook " << created.id.substr(0, 12)
               << ". Keep the token above; it is not shown again.\n";
   return exitSuccess;
 }
 
 int listWebhooks(Context& context) {
-  const rapidjson::Document all = context.client.get(webhookRoute);
-  printList(context, base::elements(all),
-            {{"ID", field("ID")},
-             {"ACTION", field("Action")},
-             {"SERVICE", field("Service")},
-             {"STACK", field("Stack")},
-             {"POOL", field("Pool")},
-             {"BY", field("By")},
-             {"MIN", field("Min")},
-             {"MAX", field("Max")}});
+  const auto all = context.client.get<std::vector<api::Webhook>>(webhookRoute);
+  printList(context, all.items(),
+            {{"ID", &api::Webhook::id},
+             {"ACTION", &api::Webhook::action},
+             {"SERVICE", &api::Webhook::service},
+             {"STACK", &api::Webhook::stack},
+             {"POOL", &api::Webhook::pool},
+             {"BY", &api::Webhook::by},
+             {"MIN", &api::Webhook::min},
+             {"MAX", &api::Webhook::max}});
   return exitSuccess;
 }
 
 int runWebhook(Context& context) {
-  base::JsonWriter json;
-  json.object();
-  for (const auto& [option, member] : {std::pair{"replicas", "Replicas"}, {"size", "Size"}}) {
-    if (context.has(option)) json.member(member, numberOption(context, option, 0));
-  }
-  const rapidjson::Document done = context.client.post(
-      webhookPath(context.client, context.operands[0]), json.endObject().text());
-  if (printedAsJson(context, done)) return exitSuccess;
-  for (const std::string& each : base::texts(done, "Services"))
+  const api::WebhookCall call{givenCount(context, "replicas"), givenCount(context, "size")};
+  const auto done = context.client.post<api::WebhookResult>(
+      webhookPath(context.client, context.operands[0]), base::encodeRequest(call));
+  if (printedAsJson(context, done.sent)) return exitSuccess;
+  for (const std::string& each : done.services.value_or(Words()))
     context.out << printable(each)
-                << (base::member(done, "Replicas") ? " scaled to " + textOf(done, "Replicas")
-                                                   : " updated")
-                << "\n";
-  if (base::member(done, "Stack")) {
-    context.out << printable(textOf(done, "Stack")) << " is being synced\n";
-  } else if (base::member(done, "Pool")) {
-    context.out << printable(textOf(done, "Pool")) << " scaled to " << textOf(done, "Size") << "\n";
-  } else if (base::elements(done, "Services").empty()) {
+                << (done.replicas ? " scaled to " + cellText(done.replicas) : " updated") << "\n";
+  if (done.stack) {
+    context.out << printable(cellText(done.stack)) << " is being synced\n";
+  } else if (done.pool) {
+    context.out << printable(cellText(done.pool)) << " scaled to " << cellText(done.size) << "\n";
+  } else if (!done.services || done.services->empty()) {
     context.err << "No service changed.\n";
   }
   return exitSuccess;

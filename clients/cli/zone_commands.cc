@@ -2,6 +2,7 @@
 
 #include <ostream>
 
+#include "clients/api/providers.h"
 #include "clients/cli/provider_options.h"
 
 namespace cli {
@@ -26,76 +27,82 @@ std::vector<Option> zoneOptions(std::initializer_list<Option> more) {
 }
 
 std::string zoneSpec(const Context& context, bool isNew) {
-  base::JsonWriter json;
-  json.object();
-  if (isNew) json.member("Name", context.operands[0]);
-  writeProviderOptions(context, json);
-  if (context.has("ttl")) json.member("TTL", numberOption(context, "ttl", 0));
+  api::ZoneSpec spec{
+      providerOptions(context), {}, givenText(context, "target"), givenCount(context, "ttl"), {}};
+  if (isNew) spec.name = context.operands[0];
   if (context.has("private") || context.has("no-private"))
-    json.member("Private", !context.has("no-private"));
-  if (context.has("target")) json.member("Target", context.value("target"));
-  return json.endObject().text();
+    spec.isPrivate = !context.has("no-private");
+  return base::encodeRequest(spec);
 }
 
-void printZoneNames(Context& context, const Json& names) {
-  const auto records = [](const Json& entry) {
+void printZoneNames(Context& context, const Request& request) {
+  const auto names = context.client.call<std::vector<api::ZoneName>>(request);
+  const auto records = [](const api::ZoneName& entry) {
     std::string text;
-    for (const Json& each : base::elements(entry, "Records"))
-      text += (text.empty() ? "" : "; ") + textOf(each, "Type") + " " + textOf(each, "Values");
+    for (const api::RecordSet& each : entry.records)
+      text += (text.empty() ? "" : "; ") + each.type + " " + cellText(each.values);
     return text;
   };
-  printList(context, base::elements(names),
-            {{"NAME", field("Name")},
-             {"STATE", field("State")},
+  printList(context, names.items(),
+            {{"NAME", &api::ZoneName::name},
+             {"STATE", &api::ZoneName::state},
              {"RECORDS", records},
-             {"SOURCES", field("Sources")},
-             {"MESSAGE", field("Message"), 200}});
+             {"SOURCES", &api::ZoneName::sources},
+             {"MESSAGE", &api::ZoneName::message, 200}});
 }
 
 int addZone(Context& context) {
   if (context.has("dry-run")) {
-    printZoneNames(context, context.client.post(zoneRoute + std::string("?dry-run=1"),
-                                                zoneSpec(context, true)));
+    printZoneNames(context,
+                   {"POST", zoneRoute + std::string("?dry-run=1"), zoneSpec(context, true)});
     return exitSuccess;
   }
-  const std::string name = textOf(context.client.post(zoneRoute, zoneSpec(context, true)), "Name");
+  const std::string name = context.client.post<api::Zone>(zoneRoute, zoneSpec(context, true)).name;
   context.out << name << "\n";
   waitUntil(context, std::chrono::minutes(5), [&] {
-    const rapidjson::Document zone = context.client.get(zonePath(name));
-    if (base::text(zone, "State") == "failing") printWarnings(context, {textOf(zone, "Message")});
-    return std::string(base::text(zone, "State") == "pending" ? "the zone's first sync" : "");
+    const auto zone = context.client.get<api::Zone>(zonePath(name));
+    if (zone.state == "failing") printWarnings(context, {zone.message});
+    return std::string(zone.state == "pending" ? "the zone's first sync" : "");
   });
   return exitSuccess;
 }
 
 int listZones(Context& context) {
-  const rapidjson::Document all = context.client.get(zoneRoute);
-  printList(context, base::elements(all),
-            {{"NAME", field("Name")},
-             {"PROVIDER", field("Provider")},
-             {"STATE", field("State")},
-             {"NAMES", field("Names")},
-             {"CONFLICTS", field("Conflicts")},
-             {"MESSAGE", field("Message"), 200}});
+  const auto all = context.client.get<std::vector<api::Zone>>(zoneRoute);
+  printList(context, all.items(),
+            {{"NAME", &api::Zone::name},
+             {"PROVIDER", &api::Zone::provider},
+             {"STATE", &api::Zone::state},
+             {"NAMES", &api::Zone::names},
+             {"CONFLICTS", &api::Zone::conflicts},
+             {"MESSAGE", &api::Zone::message, 200}});
   return exitSuccess;
 }
 
 int inspectZone(Context& context) {
-  const rapidjson::Document zone = context.client.get(zonePath(context.operands[0]));
-  if (printedAsJson(context, zone)) return exitSuccess;
-  for (const char* each : {"Name", "ID", "State", "Message", "Provider", "Secret", "TTL", "Target",
-                           "Names", "Conflicts"}) {
-    if (const std::string text = textOf(zone, each); !text.empty())
-      context.out << each << ": " << printable(text) << "\n";
+  const auto zone = context.client.get<api::Zone>(zonePath(context.operands[0]));
+  if (printedAsJson(context, zone.sent)) return exitSuccess;
+  const Rows rows{{"Name", zone.name},
+                  {"ID", zone.id},
+                  {"State", zone.state},
+                  {"Message", zone.message},
+                  {"Provider", zone.provider},
+                  {"Secret", zone.secret},
+                  {"TTL", cellText(zone.ttl)},
+                  {"Target", zone.target},
+                  {"Names", cellText(zone.names)},
+                  {"Conflicts", cellText(zone.conflicts)},
+                  {"Private", cellText(zone.isPrivate)}};
+  for (const Words& row : rows) {
+    if (!row[1].empty()) context.out << row[0] << ": " << printable(row[1]) << "\n";
   }
-  context.out << "Private: " << (base::isTrue(zone, "Private") ? "yes" : "no") << "\n";
-  for (const auto& [key, value] : base::textMap(zone, "Options"))
+  for (const auto& [key, value] : zone.options)
     context.out << "Option: " << key << "=" << printable(value) << "\n";
   return exitSuccess;
 }
 
 int listZoneRecords(Context& context) {
-  printZoneNames(context, context.client.get(zonePath(context.operands[0]) + "/records"));
+  printZoneNames(context, {"GET", zonePath(context.operands[0]) + "/records"});
   return exitSuccess;
 }
 

@@ -6,20 +6,15 @@
 
 namespace ingress {
 
-base::Result<Weights> withChanges(Weights weights, std::string_view text) {
+base::Result<Weights> withChanges(Weights weights, const api::WeightChanges& changes) {
   constexpr size_t maxWeights = 1'000, maxNameSize = 255;
-  const rapidjson::Document json = base::parseJson(text);
-  if (!json.IsObject())
-    return base::Status::failed(
-        R"(weights must be a JSON object, such as {"blue": 0, "green": 1})");
-  for (const auto& each : json.GetObject()) {
-    std::string name(base::asText(each.name));
+  for (const auto& [name, weight] : changes) {
     if (name.empty() || name.size() > maxNameSize)
       return base::Status::failed("a name must have 1 to 255 characters");
-    if (each.value.IsNull()) {
+    if (!weight) {
       weights.erase(name);
-    } else if (each.value.IsUint64() && each.value.GetUint64() <= labels::maxWeight) {
-      weights[name] = each.value.GetUint64();
+    } else if (*weight <= labels::maxWeight) {
+      weights[name] = *weight;
     } else {
       return base::Status::failed("the weight of " + labels::shown(name) +
                                   " must be a number from 0 to 256, or null");
@@ -38,7 +33,8 @@ std::string encode(const Weights& weights) {
 }
 
 Weights decodeWeights(std::string_view json) {
-  base::Result<Weights> read = withChanges({}, json);
+  base::Result<Weights> read =
+      withChanges({}, base::decodeJson<api::WeightChanges>(base::parseJson(json)));
   return read.ok() ? read.value() : Weights();
 }
 

@@ -9,6 +9,7 @@
 #include <string_view>
 
 #include "base/status.h"
+#include "clients/api/network.h"
 #include "cluster/catalog/object_kind.h"
 
 namespace ingress {
@@ -18,7 +19,7 @@ using Weights = std::map<std::string, uint64_t, std::less<>>;
 
 // With the changes in `json`, as {"blue": 0, "green": 1, "old": null}; null removes a name. Fails
 // with what a client has to change.
-base::Result<Weights> withChanges(Weights weights, std::string_view json);
+base::Result<Weights> withChanges(Weights weights, const api::WeightChanges& changes);
 
 std::string encode(const Weights& weights);
 // None for what makes no sense.

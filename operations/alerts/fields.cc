@@ -9,24 +9,14 @@
 
 namespace alerts {
 
-rapidjson::Document parseRequest(std::string_view json) {
-  rapidjson::Document request = base::parseJson(json);
-  if (!request.IsObject()) throw base::ApiError(400, "the request must be a JSON object");
-  return request;
-}
-
-std::optional<std::string> textMember(const rapidjson::Value& json, const char* name) {
-  const rapidjson::Value& value = base::child(json, name);
-  if (value.IsNull()) return std::nullopt;
-  if (!value.IsString() ||
-      boundedText(std::string(base::asText(value)), maxObjectName) != base::asText(value))
+const std::string& checkedLine(const std::string& text, const char* name) {
+  if (boundedText(text, maxObjectName) != text)
     throw base::ApiError(400, std::string(name) + " must be one line of at most 256 bytes");
-  return std::string(base::asText(value));
+  return text;
 }
 
-std::optional<seconds> durationMember(const rapidjson::Value& json, const char* name) {
-  if (base::child(json, name).IsNull()) return std::nullopt;
-  const auto duration = base::parseLongDuration(base::text(json, name));
+seconds checkedDuration(const std::string& text, const char* name) {
+  const auto duration = base::parseLongDuration(text);
   if (!duration || duration->count() < 0 || *duration > std::chrono::days(365))
     throw base::ApiError(
         400, std::string(name) + " must be a duration such as 30s, 5m or 2h, and at most 365d");

@@ -1,23 +1,19 @@
 #pragma once
 
-// Reads and writes the kinds of JSON members that rules, silences and alerts share. Pure.
+// Checks the kinds of values that rules, silences and alerts share. Pure.
 
 #include <chrono>
-#include <optional>
 #include <string>
 
-#include "base/json.h"
+#include <string_view>
 
 namespace alerts {
 
 using std::chrono::seconds;
 
-// Throws base::ApiError unless the text is a JSON object.
-rapidjson::Document parseRequest(std::string_view json);
-
-// Each returns nothing for a missing member, and throws base::ApiError for an invalid one.
-std::optional<std::string> textMember(const rapidjson::Value& json, const char* name);
-std::optional<seconds> durationMember(const rapidjson::Value& json, const char* name);
+// Both take the value of the member `name`, and throw base::ApiError if it is invalid.
+const std::string& checkedLine(const std::string& text, const char* name);
+seconds checkedDuration(const std::string& text, const char* name);
 
 // Returns the text on one line and cut to `limit` bytes, at the boundary of a character.
 std::string boundedText(std::string text, size_t limit);

@@ -94,22 +94,23 @@ std::vector<hooks::Event> eventsToRepeat(Alerts alerts, bool hasQuorum, int64_t 
   return events;
 }
 
-std::string shownAlerts(Alerts alerts, const Silences& silences,
-                        const std::set<std::string>& downNodes) {
+api::AlertList shownAlerts(Alerts alerts, const Silences& silences,
+                           const std::set<std::string>& downNodes) {
   sortForReading(alerts);
-  base::JsonWriter json;
-  json.object().list("Alerts");
+  api::AlertList list{{}, {downNodes.begin(), downNodes.end()}};
   for (const Alert& each : alerts) {
     if (each.isFiring() && isSuppressed(each.subject, downNodes)) continue;
-    json.object().member("ID", each.id).member("Rule", each.subject.rule);
-    json.member("Object", each.subject.object).member("Node", each.subject.node);
-    json.member("State", each.isFiring() ? "firing" : "resolved").member("Message", each.message);
-    json.member("Since", each.since).member("Resolved", each.resolved);
-    json.member("Silenced", each.isFiring() && isSilenced(each.subject, silences)).endObject();
+    list.alerts.push_back({.id = each.id,
+                           .rule = each.subject.rule,
+                           .object = each.subject.object,
+                           .node = each.subject.node,
+                           .state = each.isFiring() ? "firing" : "resolved",
+                           .message = each.message,
+                           .since = each.since,
+                           .resolved = each.resolved,
+                           .isSilenced = each.isFiring() && isSilenced(each.subject, silences)});
   }
-  json.endList().list("Unreachable");
-  for (const std::string& each : downNodes) json.value(each);
-  return json.endList().endObject().text() + "\n";
+  return list;
 }
 
 }  // namespace alerts

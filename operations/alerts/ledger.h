@@ -10,6 +10,7 @@
 #include <utility>
 #include <vector>
 
+#include "clients/api/alerts.h"
 #include "operations/alerts/evaluation.h"
 #include "workloads/hooks/event.h"
 
@@ -44,7 +45,7 @@ class Outbox {
 std::vector<hooks::Event> eventsToRepeat(Alerts alerts, bool hasQuorum, int64_t now);
 
 // Returns the JSON of GET /drover/alerts. `silences`: the unexpired ones.
-std::string shownAlerts(Alerts alerts, const Silences& silences,
-                        const std::set<std::string>& downNodes);
+api::AlertList shownAlerts(Alerts alerts, const Silences& silences,
+                           const std::set<std::string>& downNodes);
 
 }  // namespace alerts

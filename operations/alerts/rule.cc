@@ -104,15 +104,12 @@ void checkRule(const std::string& name, const Rule& rule) {
           "the metric disk applies only to nodes");
 }
 
-Rule changedRule(const std::string& name, Rule rule, const rapidjson::Value& change) {
-  const rapidjson::Value &enabled = base::child(change, "Enabled"),
-                         &above = base::child(change, "Above");
-  require(enabled.IsNull() || enabled.IsBool(), "Enabled must be true or false");
-  if (enabled.IsBool()) rule.isEnabled = enabled.GetBool();
-  if (!above.IsNull()) rule.above = above.IsInt() ? above.GetInt() : -1;
-  rule.metric = textMember(change, "Metric").value_or(rule.metric);
-  rule.filter = textMember(change, "Filter").value_or(rule.filter);
-  rule.duration = durationMember(change, "For").value_or(rule.duration);
+Rule changedRule(const std::string& name, Rule rule, const api::AlertRuleChange& change) {
+  rule.isEnabled = change.isEnabled.value_or(rule.isEnabled);
+  if (change.above) rule.above = static_cast<int>(std::clamp<int64_t>(*change.above, -1, 100));
+  if (change.metric) rule.metric = checkedLine(*change.metric, "Metric");
+  if (change.filter) rule.filter = checkedLine(*change.filter, "Filter");
+  if (change.duration) rule.duration = checkedDuration(*change.duration, "For");
   checkRule(name, rule);
   return rule;
 }
@@ -124,11 +121,6 @@ std::string descriptionOf(std::string_view name, const Rule& rule) {
   return std::string(isOfContainers ? "A container" : "A node") + " uses over " +
          std::to_string(rule.above) + "% of its " + (rule.metric == "cpu" ? "CPU" : rule.metric) +
          ".";
-}
-
-void writeRuleSettings(base::JsonWriter& json, const Rule& rule) {
-  json.member("Enabled", rule.isEnabled).member("Metric", rule.metric).member("Above", rule.above);
-  json.member("For", base::durationText(rule.duration)).member("Filter", rule.filter);
 }
 
 }  // namespace
@@ -143,10 +135,9 @@ bool repeatsAnEvent(std::string_view rule) {
   return builtIn && builtIn->repeatsAnEvent;
 }
 
-void changeRule(Rules& stored, const std::string& name, std::string_view request) {
+void changeRule(Rules& stored, const std::string& name, const api::AlertRuleChange& change) {
   const auto known = stored.find(name);
-  Rule rule = changedRule(name, known == stored.end() ? defaultsOf(name) : known->second,
-                          parseRequest(request));
+  Rule rule = changedRule(name, known == stored.end() ? defaultsOf(name) : known->second, change);
   const Rules all = withBuiltIns(stored);
   require(all.contains(name) || all.size() < std::size(builtIns) + maxCustomRules,
           "the cluster already has 100 custom alert rules; remove one first");
@@ -158,20 +149,27 @@ void removeRule(Rules& stored, const std::string& name) {
     throw base::ApiError(404, "no such alert rule: " + name);
 }
 
-std::string shownRule(std::string_view name, const Rule& rule) {
-  base::JsonWriter json;
-  json.object().member("Name", name).member("Description", descriptionOf(name, rule));
-  json.member("BuiltIn", isBuiltIn(name, rule));
-  writeRuleSettings(json, rule);
-  return json.endObject().text();
+api::AlertRule shownRule(std::string_view name, const Rule& rule) {
+  return {.name = std::string(name),
+          .description = descriptionOf(name, rule),
+          .isBuiltIn = isBuiltIn(name, rule),
+          .isEnabled = rule.isEnabled,
+          .metric = rule.metric,
+          .above = rule.above,
+          .duration = base::durationText(rule.duration),
+          .filter = rule.filter};
 }
 
 std::string encodeRules(const Rules& stored) {
   base::JsonWriter json;
   json.list();
   for (const auto& [name, rule] : stored) {
-    writeRuleSettings(json.object().member("Name", name), rule);
-    json.endObject();
+    json.object()
+        .member("Name", name)
+        .member("Enabled", rule.isEnabled)
+        .member("Metric", rule.metric);
+    json.member("Above", rule.above).member("For", base::durationText(rule.duration));
+    json.member("Filter", rule.filter).endObject();
   }
   return json.endList().text();
 }
@@ -182,7 +180,8 @@ Rules decodeRules(std::string_view text) {
   for (const rapidjson::Value& each : base::elements(json)) {
     const std::string name(base::text(each, "Name"));
     try {
-      stored.emplace(name, changedRule(name, defaultsOf(name), each));
+      stored.emplace(
+          name, changedRule(name, defaultsOf(name), base::decodeJson<api::AlertRuleChange>(each)));
     } catch (const base::ApiError&) {
       continue;  // a rule of a later release
     }

@@ -7,6 +7,7 @@
 #include <string>
 #include <string_view>
 
+#include "clients/api/alerts.h"
 #include "cluster/catalog/object_kind.h"
 #include "operations/alerts/fields.h"
 
@@ -28,13 +29,12 @@ Rules withBuiltIns(Rules stored);
 // Returns whether hooks have an older event for the same incident.
 bool repeatsAnEvent(std::string_view rule);
 
-// Changes or creates a rule as the JSON request says. Throws base::ApiError.
-void changeRule(Rules& stored, const std::string& name, std::string_view request);
+// Changes or creates a rule. Throws base::ApiError.
+void changeRule(Rules& stored, const std::string& name, const api::AlertRuleChange& change);
 // Removes a custom rule, or resets a built-in one. Throws base::ApiError.
 void removeRule(Rules& stored, const std::string& name);
 
-// Returns the JSON of the API.
-std::string shownRule(std::string_view name, const Rule& rule);
+api::AlertRule shownRule(std::string_view name, const Rule& rule);
 
 std::string encodeRules(const Rules& stored);
 // Skips invalid rules.

@@ -11,11 +11,10 @@ constexpr size_t maxSilences = 200;
 
 }  // namespace
 
-Silence parseSilence(std::string_view request, const Rules& rules, int64_t now) {
-  const rapidjson::Document json = parseRequest(request);
-  const std::string rule = textMember(json, "Rule").value_or("");
-  const std::string object = textMember(json, "Object").value_or("");
-  const seconds duration = durationMember(json, "For").value_or(seconds(0));
+Silence parseSilence(const api::NewSilence& request, const Rules& rules, int64_t now) {
+  const std::string& rule = checkedLine(request.rule, "Rule");
+  const std::string& object = checkedLine(request.object, "Object");
+  const seconds duration = checkedDuration(request.duration.value_or("0"), "For");
   if (rule.empty()) throw base::ApiError(400, "Rule must be the name of a rule, or all");
   if (duration.count() == 0) throw base::ApiError(400, "For must be a duration such as 2h");
   if (rule != allRules && !rules.contains(rule))
@@ -42,16 +41,13 @@ bool isSilenced(const Subject& subject, const Silences& silences) {
   });
 }
 
-std::string encodeSilence(const Silence& silence) {
-  base::JsonWriter json;
-  json.object().member("ID", silence.id).member("Rule", silence.rule);
-  return json.member("Object", silence.object).member("Until", silence.until).endObject().text();
-}
-
 std::string encodeSilences(const Silences& silences) {
   base::JsonWriter json;
   json.list();
-  for (const Silence& each : silences) json.raw(encodeSilence(each));
+  for (const Silence& each : silences) {
+    json.object().member("ID", each.id).member("Rule", each.rule);
+    json.member("Object", each.object).member("Until", each.until).endObject();
+  }
   return json.endList().text();
 }
 

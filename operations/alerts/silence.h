@@ -25,16 +25,14 @@ struct Silence {
 };
 using Silences = std::vector<Silence>;
 
-// Reads {"Rule","Object","For"}. The ID depends only on the rule and the object. Throws
+// The ID depends only on the rule and the object. Throws
 // base::ApiError.
-Silence parseSilence(std::string_view request, const Rules& rules, int64_t now);
+Silence parseSilence(const api::NewSilence& request, const Rules& rules, int64_t now);
 // Replaces a silence of the same rule and object. Throws base::ApiError.
 void addSilence(Silences& silences, const Silence& silence);
 Silences unexpired(Silences silences, int64_t now);
 bool isSilenced(const Subject& subject, const Silences& silences);
 
-// The API and the stored object use the same JSON.
-std::string encodeSilence(const Silence& silence);
 std::string encodeSilences(const Silences& silences);
 Silences decodeSilences(std::string_view json);
 

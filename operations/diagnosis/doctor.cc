@@ -15,7 +15,7 @@ constexpr base::milliseconds pathTimeout(1'500), nodeReportTimeout(5'000);
 
 }  // namespace
 
-base::Task<std::string> Doctor::report(std::string only, bool startsContainers) {
+base::Task<api::DoctorReport> Doctor::report(std::string only, bool startsContainers) {
   const cluster::Agent& agent = parts_.agent;
   const std::vector<cluster::Node> nodes = parts_.nodes.nodes();
   const std::optional<cluster::Node> wanted = catalog::nodeCalled(parts_.nodes, only);
@@ -44,12 +44,12 @@ base::Task<std::string> Doctor::report(std::string only, bool startsContainers) 
   if (!agent.clustered()) {
     all.push_back(warning("cluster", "this host is not in a cluster",
                           "run \"docker swarm init\" or \"docker swarm join\""));
-    co_return encodeReport(all, members, "");
+    co_return reportOf(all, members, "");
   }
   if (!parts_.nodes.clustered()) {
     all.push_back(
         failure("environment", cluster::whyOutside(agent), "see \"docker drover env ls\""));
-    co_return encodeReport(all, members, "");
+    co_return reportOf(all, members, "");
   }
   std::string leader = catalog::leaderOf(parts_.nodes)->name;
   for (const cluster::NodeView& view : parts_.nodes.nodeViews()) {
@@ -64,7 +64,7 @@ base::Task<std::string> Doctor::report(std::string only, bool startsContainers) 
   }
   append(all, checkCluster(members, pinnedServices(), othersUp));
   append(all, parts_.moduleFindings());
-  co_return encodeReport(all, members, leader);
+  co_return reportOf(all, members, leader);
 }
 
 base::Task<> Doctor::collect(cluster::Node node, MemberFacts& member, Findings& found) {
@@ -112,7 +112,7 @@ base::Task<std::string> Doctor::nodeReport() {
   if (parts_.nodes.clustered()) append(found, checkDataPlane());
   append(found, std::move(paths));
   base::JsonWriter json;
-  writeFindings(json.object(), "Checks", found);
+  json.object().raw("Checks", base::encodeJson(shownFindings(found)));
   json.members("Settings", parts_.settings);
   co_return json.member("Started", started)
       .member("Finished", base::unixTime<base::milliseconds>())
@@ -249,17 +249,14 @@ std::vector<std::string> Doctor::pinnedServices() const {
   return names;
 }
 
-std::string encodeReport(const Findings& findings, const std::vector<MemberFacts>& members,
-                         const std::string& leader) {
-  base::JsonWriter json;
-  json.object().member("Status", nameOf(worstOf(findings))).member("Leader", leader);
-  writeFindings(json, "Checks", findings);
-  json.list("Nodes");
-  for (const MemberFacts& each : members) {
-    json.object().member("Name", each.name).member("Up", each.isUp).member("Version", each.version);
-    json.members("Settings", each.settings).endObject();
-  }
-  return json.endList().endObject().text() + "\n";
+api::DoctorReport reportOf(const Findings& findings, const std::vector<MemberFacts>& members,
+                           const std::string& leader) {
+  api::DoctorReport report{
+      std::string(nameOf(worstOf(findings))), leader, shownFindings(findings), {}};
+  for (const MemberFacts& each : members)
+    report.nodes.push_back(
+        {each.name, each.isUp, each.version, {each.settings.begin(), each.settings.end()}});
+  return report;
 }
 
 }  // namespace diagnosis

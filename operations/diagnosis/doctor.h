@@ -41,7 +41,7 @@ class Doctor {
 
   // Returns the JSON for /drover/doctor. `only` is a node's name or ID, or empty for all nodes.
   // Throws base::ApiError if there is no such node.
-  base::Task<std::string> report(std::string only, bool startsContainers);
+  base::Task<api::DoctorReport> report(std::string only, bool startsContainers);
   // Returns this node's part of it, for the node that compares.
   base::Task<std::string> nodeReport();
 
@@ -57,8 +57,8 @@ class Doctor {
   Parts parts_;
 };
 
-// Returns the JSON of a report. `leader` is a node's name, or empty outside of a cluster.
-std::string encodeReport(const Findings& findings, const std::vector<MemberFacts>& members,
-                         const std::string& leader);
+// `leader` is a node's name, or empty outside of a cluster.
+api::DoctorReport reportOf(const Findings& findings, const std::vector<MemberFacts>& members,
+                           const std::string& leader);
 
 }  // namespace diagnosis

@@ -19,6 +19,6 @@ struct Explanation {
   bool hasFailed() const { return worstOf(steps) == Severity::failure; }
 };
 
-std::string encode(const Explanation& explanation);
+api::Explanation shownExplanation(const Explanation& explanation);
 
 }  // namespace diagnosis

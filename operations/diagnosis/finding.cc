@@ -25,14 +25,12 @@ std::string listOf(const std::vector<std::string>& words) {
   return text;
 }
 
-void writeFindings(base::JsonWriter& json, const char* member, const Findings& findings) {
-  json.list(member);
-  for (const Finding& each : findings) {
-    json.object().member("Check", each.check).member("Status", nameOf(each.severity));
-    json.member("Node", each.node).member("Message", each.message).member("Remedy", each.remedy);
-    json.endObject();
-  }
-  json.endList();
+std::vector<api::Finding> shownFindings(const Findings& findings) {
+  std::vector<api::Finding> all;
+  for (const Finding& each : findings)
+    all.push_back(
+        {each.check, std::string(nameOf(each.severity)), each.node, each.message, each.remedy});
+  return all;
 }
 
 Findings readFindings(const rapidjson::Value& object, const char* member) {

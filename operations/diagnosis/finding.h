@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "base/json.h"
+#include "clients/api/diagnosis.h"
 
 namespace diagnosis {
 
@@ -38,7 +39,7 @@ std::string_view nameOf(Severity severity);
 // Returns "a, b, c".
 std::string listOf(const std::vector<std::string>& words);
 
-void writeFindings(base::JsonWriter& json, const char* member, const Findings& findings);
+std::vector<api::Finding> shownFindings(const Findings& findings);
 Findings readFindings(const rapidjson::Value& object, const char* member);
 
 }  // namespace diagnosis

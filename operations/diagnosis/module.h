@@ -18,18 +18,18 @@ struct Module {
                 node, kernel, settings, std::move(moduleFindings)}) {
     c.routes.add(
         {.method = "GET",
-         .pattern = "/drover/doctor",
+         .pattern = "/drover/doctor?node",
          .action = "cluster.doctor",
-         .help =
-             "Runs the checks of `docker drover doctor` that start no containers. Query: `node`.",
+         .target = catalog::Target::none,
+         .help = "Runs the checks of `docker drover doctor` that start no containers.",
          .needsCluster = false},
         [this](const auto& request) { return doctor.report(request.query.value("node"), false); });
     c.routes.add(
         {.method = "POST",
-         .pattern = "/drover/doctor",
+         .pattern = "/drover/doctor?node",
          .action = "cluster.probe",
-         .help = "Runs all checks of `docker drover doctor`, with a test container on each node. "
-                 "Query: `node`.",
+         .target = catalog::Target::none,
+         .help = "Runs all checks of `docker drover doctor`, with a test container on each node.",
          .needsCluster = false},
         [this](const auto& request) { return doctor.report(request.query.value("node"), true); });
     c.routes.addForNodes("GET", "/drover/v1/doctor",

@@ -179,7 +179,7 @@ base::Task<std::string> ProbeContainers::test(overlay::Network network, std::vec
     sent->second = co_await base::offload(context_.loop, std::move(check));
   }
   base::JsonWriter json;
-  writeFindings(json.object(), "Checks", checkTraffic(tests, errors));
+  json.object().raw("Checks", base::encodeJson(shownFindings(checkTraffic(tests, errors))));
   co_return json.endObject().text();
 }
 

@@ -15,8 +15,16 @@ constexpr size_t maxPartBytes = size_t{16} << 20;
 
 catalog::ApiRoute readRouteOf(std::string_view pattern, std::string_view action,
                               std::string_view help) {
-  return {
-      .method = "GET", .pattern = pattern, .action = action, .help = help, .needsCluster = false};
+  return {.method = "GET",
+          .pattern = pattern,
+          .action = action,
+          .target = catalog::Target::viewed,
+          .help = help,
+          .needsCluster = false};
+}
+
+std::string subjectOf(const cluster::Node& node) {
+  return node.name.empty() ? "this host" : "node " + node.name;
 }
 
 EventQuery eventQueryOf(const catalog::ApiRequest& request) {
@@ -39,15 +47,16 @@ Api::Api(catalog::Context& context, const services::ServiceDirectory& services,
       readRouteOf("/drover/stats", "stats.read",
                   "Returns the latest resource usage of all nodes, containers and routes."),
       [this](const auto&) { return stats(); });
-  c_.routes.add(readRouteOf("/drover/history", "history.read",
-                            "Returns resource usage over time. Query: one of `node`, `container`, "
-                            "`service`, `stack` and `route`; `metric`, `since`, `until`, `step`."),
-                [this](const auto& request) {
-                  return chart(parseHistoryQuery(request.query, base::unixTime()));
-                });
-  c_.routes.add(readRouteOf("/drover/history/events", "history.read",
-                            "Returns the events of the last 7 days, newest first. Query: `since`, "
-                            "`until`, `limit`."),
+  c_.routes.add(
+      readRouteOf("/drover/history?node&container&service&stack&route&metric&since&until&step",
+                  "history.read",
+                  "Returns resource usage over time, of at most one of `node`, `container`, "
+                  "`service`, `stack` and `route`."),
+      [this](const auto& request) {
+        return chart(parseHistoryQuery(request.query, base::unixTime()));
+      });
+  c_.routes.add(readRouteOf("/drover/history/events?since&until&limit:integer", "history.read",
+                            "Returns the events of the last 7 days, newest first."),
                 [this](const auto& request) { return events(eventQueryOf(request)); });
   c_.routes.addForNodes("GET", "/drover/v1/stats", [this](const auto&) { return ownStats(); });
   c_.routes.addForNodes("GET", "/drover/v1/history", [this](const auto& request) {
@@ -61,9 +70,17 @@ Api::Api(catalog::Context& context, const services::ServiceDirectory& services,
 base::Task<Api::Parts> Api::collect(std::vector<cluster::Node> nodes, std::string target,
                                     base::Task<std::string> ownPart) {
   Parts parts;
+  const auto warn = [&parts](const cluster::Node& node, const std::string& why) {
+    if (!parts.gaps.warnings) parts.gaps.warnings.emplace();
+    parts.gaps.warnings->push_back(subjectOf(node) + " " + why);
+  };
   if (std::erase_if(nodes, [](const cluster::Node& each) { return each.self; }) > 0) {
-    std::string body = co_await ownPart;
-    parts.bodies.push_back(std::move(body));
+    try {
+      std::string body = co_await ownPart;
+      parts.bodies.push_back(std::move(body));
+    } catch (const base::ApiError& error) {
+      warn(ownNode(c_.nodes), error.what());
+    }
   }
   base::HttpCall call = base::httpGet(std::move(target), catalog::listTimeout, maxPartBytes);
   std::vector<catalog::NodeReply> replies =
@@ -71,11 +88,13 @@ base::Task<Api::Parts> Api::collect(std::vector<cluster::Node> nodes, std::strin
   for (catalog::NodeReply& each : replies) {
     if (each.status == 200) {
       parts.bodies.push_back(std::move(each.body));
+    } else if (each.status == 500) {
+      warn(each.node, each.why());
     } else {
-      parts.unreachable.push_back(each.node.name);
+      parts.gaps.unreachable.push_back(each.node.name);
     }
   }
-  std::ranges::sort(parts.unreachable);
+  std::ranges::sort(parts.gaps.unreachable);
   co_return parts;
 }
 
@@ -100,27 +119,35 @@ std::vector<cluster::Node> Api::resolve(HistoryQuery& query) const {
   return nodes;
 }
 
-base::Task<std::string> Api::stats() {
+base::Task<base::Encoded<api::Stats>> Api::stats() {
   Parts parts = co_await collect(c_.nodes.nodes(), "/drover/v1/stats", ownStats());
-  auto merge = [parts = std::move(parts)] { return mergeStats(parts.bodies, parts.unreachable); };
-  co_return co_await base::offload(c_.loop, std::move(merge));
-}
-
-base::Task<std::string> Api::chart(HistoryQuery query) {
-  std::vector<cluster::Node> nodes = resolve(query);
-  std::string target = "/drover/v1/history?" + encodeForPeer(query);
-  Parts parts = co_await collect(std::move(nodes), std::move(target), ownChart(query));
-  auto merge = [query, parts = std::move(parts)] {
-    return mergeCharts(query, parts.bodies, parts.unreachable);
+  auto merge = [parts = std::move(parts)] {
+    return base::Encoded<api::Stats>{
+        base::encodeJson(mergeStats(parts.bodies, parts.gaps.unreachable))};
   };
   co_return co_await base::offload(c_.loop, std::move(merge));
 }
 
-base::Task<std::string> Api::events(EventQuery query) {
+base::Task<api::History> Api::chart(HistoryQuery query) {
+  std::vector<cluster::Node> nodes = resolve(query);
+  std::string target = "/drover/v1/history?" + encodeForPeer(query);
+  Parts parts = co_await collect(std::move(nodes), std::move(target), ownChart(query));
+  auto merge = [query, parts = std::move(parts)] {
+    api::History history = mergeCharts(query, parts.bodies);
+    history.unreachable = parts.gaps.unreachable;
+    if (parts.gaps.warnings) history.warnings = parts.gaps.warnings;
+    return history;
+  };
+  co_return co_await base::offload(c_.loop, std::move(merge));
+}
+
+base::Task<api::EventHistory> Api::events(EventQuery query) {
   std::string target = "/drover/v1/history/events?" + encodeForPeer(query);
   Parts parts = co_await collect(c_.nodes.nodes(), std::move(target), ownEvents(query));
   auto merge = [limit = static_cast<size_t>(query.limit), parts = std::move(parts)] {
-    return mergeEvents(parts.bodies, limit, parts.unreachable);
+    api::EventHistory history = mergeEvents(parts.bodies, limit);
+    static_cast<api::Gaps&>(history) = parts.gaps;
+    return history;
   };
   co_return co_await base::offload(c_.loop, std::move(merge));
 }
@@ -132,7 +159,7 @@ base::Task<std::string> Api::ownStats() const {
 
 base::Task<std::string> Api::ownChart(HistoryQuery query) {
   if (!history_) co_return "{}";
-  co_return co_await history_->chart(std::move(query));
+  co_return co_await history_->chart(std::move(query), subjectOf(ownNode(c_.nodes)));
 }
 
 base::Task<std::string> Api::ownEvents(EventQuery query) {

@@ -21,15 +21,16 @@ class Api {
 
  private:
   struct Parts {
-    std::vector<std::string> bodies, unreachable;
+    std::vector<std::string> bodies;
+    api::Gaps gaps;
   };
   base::Task<Parts> collect(std::vector<cluster::Node> nodes, std::string target,
                             base::Task<std::string> ownPart);
   std::vector<cluster::Node> resolve(HistoryQuery& query) const;
 
-  base::Task<std::string> stats();
-  base::Task<std::string> chart(HistoryQuery query);
-  base::Task<std::string> events(EventQuery query);
+  base::Task<base::Encoded<api::Stats>> stats();
+  base::Task<api::History> chart(HistoryQuery query);
+  base::Task<api::EventHistory> events(EventQuery query);
   base::Task<std::string> ownStats() const;
   base::Task<std::string> ownChart(HistoryQuery query);
   base::Task<std::string> ownEvents(EventQuery query);

@@ -33,14 +33,15 @@ void mergeSeries(MergedSeries& merged, std::span<const rapidjson::Value> part, b
   }
 }
 
-void writeSeries(base::JsonWriter& json, const Metric& metric, const MergedSeries& series) {
-  json.object().member("Metric", metric.name).member("Unit", metric.unit).list("Average");
-  for (const MergedPoint& each : series)
-    json.raw(each.weight > 0 ? jsonNumber(each.sum / each.weight) : "null");
-  json.endList().list("Maximum");
-  for (const MergedPoint& each : series)
-    json.raw(each.weight > 0 ? jsonNumber(each.maximum) : "null");
-  json.endList().endObject();
+api::Series shownSeries(const Metric& metric, const MergedSeries& series) {
+  api::Series shown{std::string(metric.name), std::string(metric.unit), {}, {}};
+  for (const MergedPoint& each : series) {
+    const bool isGap = !(each.weight > 0);
+    shown.average.push_back(isGap ? std::nullopt
+                                  : std::optional(roundedNumber(each.sum / each.weight)));
+    shown.maximum.push_back(isGap ? std::nullopt : std::optional(roundedNumber(each.maximum)));
+  }
+  return shown;
 }
 
 }  // namespace
@@ -74,9 +75,10 @@ void Chart::addToPoint(OpenPoint& open, int64_t index, const Bucket& bucket) {
   }
 }
 
-std::string Chart::encodePart() const {
+std::string Chart::encodePart(const std::string& warning) const {
   base::JsonWriter json;
   json.object();
+  if (!warning.empty()) json.member("warning", warning);
   for (const Metric& metric : query_.metrics) {
     json.list(metric.name);
     for (size_t i = 0; i < points_.size(); i++) {
@@ -99,22 +101,26 @@ std::string Chart::encodePart() const {
   return json.endObject().text();
 }
 
-std::string mergeCharts(const HistoryQuery& query, const std::vector<std::string>& parts,
-                        const std::vector<std::string>& unreachable) {
+api::History mergeCharts(const HistoryQuery& query, const std::vector<std::string>& parts) {
   std::vector<MergedSeries> merged(query.metrics.size(),
                                    MergedSeries(static_cast<size_t>(query.points)));
+  api::History history;
+  api::Texts warnings;
   for (const std::string& text : parts) {
     const rapidjson::Document part = base::parseJson(text);
+    if (!base::text(part, "warning").empty()) warnings.emplace_back(base::text(part, "warning"));
     for (size_t i = 0; i < merged.size(); i++) {
       const Metric& metric = query.metrics[i];
       mergeSeries(merged[i], base::elements(part, std::string(metric.name).c_str()),
                   query.subject == Subject::container || isLatency(query, metric));
     }
   }
-  base::JsonWriter json;
-  json.object().member("Start", query.start).member("Step", query.step).list("Series");
-  for (size_t i = 0; i < merged.size(); i++) writeSeries(json, query.metrics[i], merged[i]);
-  return json.endList().members("Unreachable", unreachable).endObject().text();
+  if (!warnings.empty()) history.warnings = std::move(warnings);
+  history.start = query.start;
+  history.step = query.step;
+  for (size_t i = 0; i < merged.size(); i++)
+    history.series.push_back(shownSeries(query.metrics[i], merged[i]));
+  return history;
 }
 
 }  // namespace monitoring

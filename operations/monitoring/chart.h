@@ -10,6 +10,7 @@
 #include <string>
 #include <vector>
 
+#include "clients/api/monitoring.h"
 #include "operations/monitoring/history_query.h"
 #include "operations/monitoring/series.h"
 
@@ -31,7 +32,7 @@ class Chart {
   void add(const SeriesKey& key, int64_t from, int64_t to, const Bucket& bucket);
 
   // Returns this node's part as JSON.
-  std::string encodePart() const;
+  std::string encodePart(const std::string& warning = {}) const;
 
  private:
   // The point of a series that was added to last.
@@ -48,7 +49,6 @@ class Chart {
 };
 
 // Returns the response to GET /drover/history. What is malformed in a part counts as a gap.
-std::string mergeCharts(const HistoryQuery& query, const std::vector<std::string>& parts,
-                        const std::vector<std::string>& unreachable);
+api::History mergeCharts(const HistoryQuery& query, const std::vector<std::string>& parts);
 
 }  // namespace monitoring

@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "base/api_error.h"
 #include "base/offload.h"
 #include "base/wall_clock.h"
 #include "cluster/agent/store_error.h"
@@ -10,6 +11,10 @@ namespace monitoring {
 namespace {
 
 constexpr size_t maxUnsavedEventBytes = size_t{8} << 20;
+
+std::string whyUnreadable(const cluster::StoreError& error) {
+  return std::string("cannot read its stored history: ") + error.what();
+}
 
 }  // namespace
 
@@ -74,36 +79,35 @@ void History::setError(std::string error) {
   }
 }
 
-base::Task<std::string> History::chart(HistoryQuery query) {
+base::Task<std::string> History::chart(HistoryQuery query, std::string owner) {
   Chart chart(std::move(query));
+  std::string warning;
   if (chart.query().start < recent_.start()) {
     const base::Semaphore::Permit turn = co_await fileTurns_.acquire(loop_);
     auto read = [file = file_, query = chart.query(), before = recent_.start()] {
-      try {
-        Chart stored(query);
-        file->addTo(stored, before);
-        return stored;
-      } catch (const cluster::StoreError&) {
-        return Chart(query);  // the next write reports the error
-      }
+      Chart stored(query);
+      file->addTo(stored, before);
+      return stored;
     };
-    chart = co_await base::offload(loop_, std::move(read));
+    try {
+      chart = co_await base::offload(loop_, std::move(read));
+    } catch (const cluster::StoreError& error) {
+      warning = owner + " " + whyUnreadable(error);
+    }
   }
   recent_.addTo(chart);
-  co_return chart.encodePart();
+  co_return chart.encodePart(warning);
 }
 
 base::Task<std::string> History::events(EventQuery query) {
   co_await save(false);
   const base::Semaphore::Permit turn = co_await fileTurns_.acquire(loop_);
-  auto read = [file = file_, query] {
-    try {
-      return file->events(query);
-    } catch (const cluster::StoreError&) {
-      return std::string("[]");  // the next write reports the error
-    }
-  };
-  co_return co_await base::offload(loop_, std::move(read));
+  auto read = [file = file_, query] { return file->events(query); };
+  try {
+    co_return co_await base::offload(loop_, std::move(read));
+  } catch (const cluster::StoreError& error) {
+    throw base::ApiError(500, whyUnreadable(error));
+  }
 }
 
 }  // namespace monitoring

@@ -33,8 +33,9 @@ class History {
   // Why the last write failed; empty if it succeeded.
   const std::string& error() const { return error_; }
 
-  // Both return this node's part of the response, without the file's data if it cannot be read.
-  base::Task<std::string> chart(HistoryQuery query);
+  // Both return this node's part of the response. If the file cannot be read, the chart has the
+  // last hour and a warning that begins with `owner`, and events() throws base::ApiError (500).
+  base::Task<std::string> chart(HistoryQuery query, std::string owner);
   base::Task<std::string> events(EventQuery query);
 
  private:

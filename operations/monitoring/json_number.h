@@ -3,6 +3,7 @@
 // Fractional numbers in JSON. For source files only.
 
 #include <charconv>
+#include <cmath>
 #include <string>
 
 #include "base/json.h"
@@ -20,6 +21,12 @@ inline std::string jsonNumber(double value) {
   if (decimals > 0) text.erase(text.find_last_not_of('0') + 1);
   if (text.ends_with('.')) text.pop_back();
   return text;
+}
+
+// Returns the same value as a number.
+inline double roundedNumber(double value) {
+  if (!(value > 0 && value < 1e19)) return 0;
+  return value < 1000 ? std::round(value * 1e6) / 1e6 : std::round(value);
 }
 
 // Returns 0 for anything but a number.

@@ -7,6 +7,7 @@
 #include <string_view>
 #include <vector>
 
+#include "clients/api/monitoring.h"
 #include "operations/monitoring/usage.h"
 
 namespace monitoring {
@@ -16,7 +17,7 @@ std::string encodeStatsPart(const Sample& sample, std::string_view nodeId,
                             std::string_view nodeName);
 
 // "Time" is that of the newest sample. What is malformed in a part is left out.
-std::string mergeStats(const std::vector<std::string>& parts,
-                       const std::vector<std::string>& unreachable);
+api::Stats mergeStats(const std::vector<std::string>& parts,
+                      const std::vector<std::string>& unreachable);
 
 }  // namespace monitoring

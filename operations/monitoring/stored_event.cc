@@ -45,8 +45,7 @@ std::optional<StoredEvent> toStoredEvent(std::string_view event, std::string_vie
   return std::nullopt;
 }
 
-std::string mergeEvents(const std::vector<std::string>& parts, size_t limit,
-                        const std::vector<std::string>& unreachable) {
+api::EventHistory mergeEvents(const std::vector<std::string>& parts, size_t limit) {
   std::vector<StoredEvent> newest;
   for (const std::string& text : parts) {
     const rapidjson::Document part = base::parseJson(text);
@@ -58,10 +57,9 @@ std::string mergeEvents(const std::vector<std::string>& parts, size_t limit,
                      [](const auto& a, const auto& b) { return a.nanoseconds > b.nanoseconds; });
     newest.resize(std::min(newest.size(), limit));
   }
-  base::JsonWriter json;
-  json.object().list("Events");
-  for (const StoredEvent& each : newest) json.raw(each.json);
-  return json.endList().members("Unreachable", unreachable).endObject().text();
+  api::EventHistory history;
+  for (StoredEvent& each : newest) history.events.push_back({std::move(each.json)});
+  return history;
 }
 
 }  // namespace monitoring

@@ -8,6 +8,8 @@
 #include <string_view>
 #include <vector>
 
+#include "clients/api/monitoring.h"
+
 namespace monitoring {
 
 inline constexpr size_t maxEventBytes = 8192;
@@ -23,7 +25,6 @@ struct StoredEvent {
 std::optional<StoredEvent> toStoredEvent(std::string_view event, std::string_view node);
 
 // Returns the response to GET /drover/history/events. Each part is a JSON list of events.
-std::string mergeEvents(const std::vector<std::string>& parts, size_t limit,
-                        const std::vector<std::string>& unreachable);
+api::EventHistory mergeEvents(const std::vector<std::string>& parts, size_t limit);
 
 }  // namespace monitoring

@@ -74,8 +74,9 @@ void Module::poolChanged(const std::string& id, std::optional<Pool> pool) {
   }
 }
 
-base::Task<std::string> Module::scale(std::string pool, std::function<uint64_t(uint64_t)> size) {
-  return scalePool(site_, std::move(pool), std::move(size), true);
+base::Task<uint64_t> Module::scale(std::string pool, std::function<uint64_t(uint64_t)> size) {
+  const api::Pool scaled = co_await scalePool(site_, std::move(pool), std::move(size), true);
+  co_return scaled.size;
 }
 
 std::vector<std::string> Module::warnings() const {

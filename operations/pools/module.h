@@ -19,7 +19,7 @@ class Module {
 
   // For webhooks. `size` receives the present size, and its result is kept within the pool's
   // bounds. Returns the pool as the API shows it. Throws base::ApiError.
-  base::Task<std::string> scale(std::string pool, std::function<uint64_t(uint64_t present)> size);
+  base::Task<uint64_t> scale(std::string pool, std::function<uint64_t(uint64_t present)> size);
   bool exists(const std::string& pool) const { return site_.named(pool) != nullptr; }
 
   void setDns(std::function<Dns()> dns) { site_.dns = std::move(dns); }

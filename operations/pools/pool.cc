@@ -138,7 +138,9 @@ std::optional<Pool> decodePool(std::string_view id, std::string_view json) {
   Pool pool;
   pool.id = id;
   try {
-    readSpec(base::child(stored, "spec"), pool.spec);
+    // A spec of a later release, with members that this one does not know, is not acted on.
+    const std::string spec = base::JsonWriter().value(base::child(stored, "spec")).text();
+    changeSpec(base::decodeRequest<api::PoolSpec>(spec), pool.spec);
   } catch (const base::ApiError&) {
     return std::nullopt;
   }

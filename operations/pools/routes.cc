@@ -34,48 +34,57 @@ std::string messageOf(const Pool& pool) {
   return pool.failures > 0 ? pool.lastError : pool.listError;
 }
 
-void writePool(base::JsonWriter& json, const Pool& pool) {
-  writeSpec(json.object().member("ID", pool.id).member("CreatedAt", pool.createdAt), pool.spec);
-  json.member("Size", pool.size).member("Ready", pool.count(Phase::ready));
-  json.member("State", stateOf(pool)).member("Message", messageOf(pool));
-  json.member("Blocked", pool.obstacle.starts_with(cannotShrink)).list("Instances");
-  for (const Instance& each : pool.instances) {
-    json.object().member("Name", each.name);
-    json.member("State", phaseNames[static_cast<size_t>(each.phase)]).member("Since", each.since);
-    json.member("ProviderID", each.providerId).member("Address", each.address);
-    json.member("NodeID", each.node).member("NodeName", each.nodeName);
-    json.member("Message", each.message).endObject();
-  }
-  json.endList().list("Decisions");
-  for (const Decision& each : pool.decisions) {
-    json.object().member("Time", each.time).member("Action", each.action);
-    json.member("Instance", each.instance).member("Reason", each.reason).endObject();
-  }
-  json.endList().endObject();
+api::Pool shownPool(const Pool& pool) {
+  const Spec& spec = pool.spec;
+  const Install& install = spec.install;
+  api::Pool shown;
+  static_cast<api::ProviderAccount&>(shown) = providers::shownAccount(spec.account);
+  shown.id = pool.id;
+  shown.createdAt = pool.createdAt;
+  shown.name = spec.name;
+  shown.labels = spec.labels;
+  shown.min = spec.min;
+  shown.max = spec.max;
+  shown.cpu = spec.cpu;
+  shown.cooldown = spec.cooldown;
+  shown.nodeNanoCpus = spec.nodeNanoCpus;
+  shown.nodeMemory = spec.nodeMemory;
+  shown.isPaused = spec.isPaused;
+  shown.install = {install.package,  install.sha256,   install.version,  install.advertise,
+                   install.settings, install.noDocker, install.container};
+  shown.size = pool.size;
+  shown.ready = pool.count(Phase::ready);
+  shown.state = stateOf(pool);
+  shown.message = messageOf(pool);
+  shown.isBlocked = pool.obstacle.starts_with(cannotShrink);
+  for (const Instance& each : pool.instances)
+    shown.instances.push_back({each.name, std::string(phaseNames[static_cast<size_t>(each.phase)]),
+                               each.since, each.providerId, each.address, each.node, each.nodeName,
+                               each.message});
+  for (const Decision& each : pool.decisions)
+    shown.decisions.push_back({each.time, each.action, each.instance, each.reason});
+  return shown;
 }
 
-std::string showPool(const Site& site, const std::string& name) {
-  base::JsonWriter json;
-  writePool(json, poolNamed(site, name));
-  return json.text() + "\n";
+api::Pool showPool(const Site& site, const std::string& name) {
+  return shownPool(poolNamed(site, name));
 }
 
-std::string listPools(const Site& site) {
-  std::multimap<std::string, const Pool*> byName;
-  for (const auto& [id, pool] : site.pools) byName.emplace(pool.spec.name, &pool);
-  base::JsonWriter json;
-  json.list();
-  for (const auto& [name, pool] : byName) writePool(json, *pool);
-  return json.endList().text() + "\n";
+std::vector<api::Pool> listPools(const Site& site) {
+  std::vector<api::Pool> all;
+  all.reserve(site.pools.size());
+  for (const auto& [id, pool] : site.pools) all.push_back(shownPool(pool));
+  std::ranges::stable_sort(all, {}, &api::Pool::name);
+  return all;
 }
 
 void refuseIfRemoving(const Pool& pool) {
   if (pool.isRemoving) throw base::ApiError(409, "pool " + pool.spec.name + " is being removed");
 }
 
-base::Task<std::string> createPool(Site& site, std::string body) {
+base::Task<api::Pool> createPool(Site& site, const api::PoolSpec& body) {
   Pool pool;
-  readSpec(base::parseJson(body), pool.spec);
+  changeSpec(body, pool.spec);
   co_await site.providers.programs.check("pool", pool.spec.account);
   pool.id = catalog::randomId();
   pool.createdAt = base::rfc3339Now();
@@ -92,11 +101,11 @@ base::Task<std::string> createPool(Site& site, std::string body) {
   co_return showPool(site, pool.id);
 }
 
-void applyUpdate(Pool& pool, const rapidjson::Value& request) {
+void applyUpdate(Pool& pool, const api::PoolSpec& request) {
   const Spec before = pool.spec;
   const Spec& spec = pool.spec;
   const int64_t now = base::unixTime();
-  readSpec(request, pool.spec);
+  changeSpec(request, pool.spec);
   if (spec.name != before.name || spec.account.provider != before.account.provider)
     throw base::ApiError(400, "the name and the provider of a pool cannot change; create another");
   const bool hasOtherHosts = spec.account.options != before.account.options ||
@@ -116,8 +125,7 @@ void applyUpdate(Pool& pool, const rapidjson::Value& request) {
 }
 
 // A pool that is being removed can still be updated, since its provider may need new credentials.
-base::Task<std::string> updatePool(Site& site, std::string name, std::string body) {
-  const rapidjson::Document request = base::parseJson(body);
+base::Task<api::Pool> updatePool(Site& site, std::string name, const api::PoolSpec& request) {
   Pool pool = poolNamed(site, name);
   const providers::Account before = pool.spec.account;
   applyUpdate(pool, request);
@@ -126,15 +134,6 @@ base::Task<std::string> updatePool(Site& site, std::string name, std::string bod
   std::function<void(Pool&)> change = [&request](Pool& stored) { applyUpdate(stored, request); };
   co_await site.update(pool.id, std::move(change));
   co_return showPool(site, pool.id);
-}
-
-base::Task<std::string> scaleAsRequested(Site& site, const catalog::ApiRequest& request) {
-  const rapidjson::Document body = base::parseJson(request.body);
-  if (!base::child(body, "Size").IsUint64() || body.MemberCount() != 1)
-    throw base::ApiError(400, R"(the body must be {"Size": NUMBER})");
-  const uint64_t size = base::number(body, "Size");
-  return scalePool(
-      site, request.object, [size](uint64_t) { return size; }, false);
 }
 
 void refuseIfPinned(const Site& site, const Pool& pool) {
@@ -151,7 +150,7 @@ void refuseIfPinned(const Site& site, const Pool& pool) {
   }
 }
 
-base::Task<std::string> removePool(Site& site, const catalog::ApiRequest& request) {
+base::Task<> removePool(Site& site, const catalog::ApiRequest& request) {
   const Pool pool = poolNamed(site, request.object);
   const bool isForced = request.query.flag("force"), abandons = request.query.flag("abandon");
   if (!isForced && !abandons) refuseIfPinned(site, pool);
@@ -169,13 +168,12 @@ base::Task<std::string> removePool(Site& site, const catalog::ApiRequest& reques
   co_await site.update(pool.id, std::move(change));
   if (site.named(pool.id) && site.named(pool.id)->instances.empty())
     co_await site.c.store.erase(poolKind, pool.id, catalog::Wait::allNodes, pool.spec.name);
-  co_return "";
 }
 
 }  // namespace
 
-base::Task<std::string> scalePool(Site& site, std::string name,
-                                  std::function<uint64_t(uint64_t)> size, bool clamps) {
+base::Task<api::Pool> scalePool(Site& site, std::string name,
+                                std::function<uint64_t(uint64_t)> size, bool clamps) {
   const std::string id = poolNamed(site, name).id;
   std::function<void(Pool&)> change = [&](Pool& pool) {
     refuseIfRemoving(pool);
@@ -197,36 +195,32 @@ base::Task<std::string> scalePool(Site& site, std::string name,
 
 void addRoutes(Site& site) {
   catalog::ApiRoutes& routes = site.c.routes;
-  routes.add({"GET", "/drover/pools", "pool.read", "Lists node pools."},
+  routes.add({"GET", "/drover/pools", "pool.read", catalog::Target::none, "Lists node pools."},
              [&site](const auto&) { return listPools(site); });
-  routes.add(
-      {"POST", "/drover/pools", "pool.create",
-       "Creates a node pool. Body: `Name`, `Provider`, `Options`, `Secret`, `Labels`, `Min`, "
-       "`Max`, `CPU`, `Cooldown`, `NodeNanoCPUs`, `NodeMemory`, `Paused`, `Install`.",
+  routes.add<api::PoolSpec>(
+      {"POST", "/drover/pools", "pool.create", catalog::Target::none, "Creates a node pool.",
        maxRequestBytes, 201},
-      [&site](const auto& request) { return createPool(site, request.body); });
-  routes.declareMembers(
-      "Name Provider Options Secret Labels Min Max CPU Cooldown NodeNanoCPUs NodeMemory Paused "
-      "Install ...");
-  routes.add({"GET", "/drover/pools/{name}", "pool.read",
+      [&site](const auto&, const auto& body) { return createPool(site, body); });
+  routes.add({"GET", "/drover/pools/{name}", "pool.read", catalog::Target::none,
               "Returns a node pool with its instances and its last decisions."},
              [&site](const auto& request) { return showPool(site, request.object); });
-  routes.add(
-      {"POST", "/drover/pools/{name}/update", "pool.update",
-       "Changes the members of a node pool that the body has. `Options` and `Labels` are "
-       "merged, and null removes one.",
-       maxRequestBytes},
-      [&site](const auto& request) { return updatePool(site, request.object, request.body); });
-  routes.declareMembers(
-      "Name Provider Options Secret Labels Min Max CPU Cooldown NodeNanoCPUs NodeMemory Paused "
-      "Install ...");
-  routes.add({"POST", "/drover/pools/{name}/scale", "pool.scale",
-              "Sets the number of a pool's instances. Body: `Size`.", 1024},
-             [&site](const auto& request) { return scaleAsRequested(site, request); });
-  routes.declareMembers("Size ...");
-  routes.add({"DELETE", "/drover/pools/{name}", "pool.remove",
-              "Drains and deletes a pool's instances, and then removes the pool. Query: `force` "
-              "also deletes hosts with data, and `abandon` keeps all hosts."},
+  routes.add<api::PoolSpec>(
+      {"POST", "/drover/pools/{name}/update", "pool.update", catalog::Target::none,
+       "Changes the members of a node pool that the body has.", maxRequestBytes},
+      [&site](const auto& request, const auto& body) {
+        return updatePool(site, request.object, body);
+      });
+  routes.add<api::PoolSize>({"POST", "/drover/pools/{name}/scale", "pool.scale",
+                             catalog::Target::none, "Sets the number of a pool's instances.", 1024},
+                            [&site](const auto& request, const auto& body) {
+                              return scalePool(
+                                  site, request.object, [&body](uint64_t) { return *body.size; },
+                                  false);
+                            });
+  routes.add({"DELETE", "/drover/pools/{name}?force:boolean&abandon:boolean", "pool.remove",
+              catalog::Target::none,
+              "Drains and deletes a pool's instances, and then removes the pool. `force` also "
+              "deletes hosts with data, and `abandon` keeps all hosts."},
              [&site](const auto& request) { return removePool(site, request); });
 }
 

@@ -21,77 +21,45 @@ void require(bool holds, const std::string& message) {
   if (!holds) throw base::ApiError(400, message);
 }
 
-void requireKnownMembers(const rapidjson::Value& object, const std::string& what,
-                         const std::vector<std::string>& known) {
-  require(object.IsObject(), what + " must be a JSON object");
-  for (const auto& each : object.GetObject()) {
-    const std::string_view name = base::asText(each.name);
-    require(std::ranges::count(known, name) > 0, what + " has no member " + labels::shown(name) +
-                                                     "; use " + labels::alternatives(known));
-  }
-}
-
-std::string lineOf(const rapidjson::Value& value, const std::string& what) {
-  require(value.IsString() && value.GetStringLength() <= maxLineBytes &&
-              base::isText(base::asText(value)) && !labels::hasControls(base::asText(value)),
+const std::string& lineOf(const std::string& text, const std::string& what) {
+  require(text.size() <= maxLineBytes && base::isText(text) && !labels::hasControls(text),
           what + " must be a string of one line and at most 2048 bytes");
-  return std::string(base::asText(value));
+  return text;
 }
 
-void readField(const rapidjson::Value& object, const char* name, std::string& field) {
-  if (const rapidjson::Value* given = base::member(object, name)) field = lineOf(*given, name);
+void changeLine(const std::optional<std::string>& given, const char* name, std::string& field) {
+  if (given) field = lineOf(*given, name);
 }
 
-void readField(const rapidjson::Value& object, const char* name, uint64_t& field) {
-  const rapidjson::Value* given = base::member(object, name);
-  require(!given || given->IsUint64(), std::string(name) + " must be a whole number, 0 or more");
-  if (given) field = given->GetUint64();
-}
-
-void readField(const rapidjson::Value& object, const char* name, bool& field) {
-  const rapidjson::Value* given = base::member(object, name);
-  require(!given || given->IsBool(), std::string(name) + " must be true or false");
-  if (given) field = given->GetBool();
-}
-
-void mergeLabels(const rapidjson::Value& given, std::map<std::string, std::string>& all) {
-  require(given.IsObject(), "Labels must be an object of strings");
-  for (const auto& each : given.GetObject()) {
-    const std::string key = lineOf(each.name, "the key of a label");
-    if (each.value.IsNull()) {
+void mergeLabels(const api::MapChanges& given, std::map<std::string, std::string>& all) {
+  for (const auto& [key, value] : given) {
+    lineOf(key, "the key of a label");
+    if (!value) {
       all.erase(key);
       continue;
     }
     require(!key.empty(), "a label has an empty key");
     require(key != cluster::environmentLabel && key != poolLabel && key != instanceLabel,
             "the pool sets the label " + key + " itself; omit it");
-    all[key] = lineOf(each.value, "label " + key);
+    all[key] = lineOf(*value, "label " + key);
     if (const std::optional<labels::Problem> problem = labels::problemOfNodeLabel(key, all[key]))
       throw base::ApiError(400, problem->message());
   }
   require(all.size() <= maxEntries, "a pool can have at most 50 labels");
 }
 
-void readInstall(const rapidjson::Value& given, Install& install) {
-  requireKnownMembers(
-      given, "Install",
-      {"Package", "SHA256", "Version", "Advertise", "Settings", "NoDocker", "Container"});
-  readField(given, "Package", install.package);
-  readField(given, "SHA256", install.sha256);
-  readField(given, "Version", install.version);
-  readField(given, "Advertise", install.advertise);
-  readField(given, "NoDocker", install.noDocker);
-  readField(given, "Container", install.container);
-  if (const rapidjson::Value* settings = base::member(given, "Settings")) {
-    require(settings->IsArray() && settings->Size() <= maxEntries,
-            "Settings must be a list of at most 50 strings");
-    install.settings.clear();
-    for (const rapidjson::Value& each : base::elements(*settings)) {
-      const std::string& setting = install.settings.emplace_back(lineOf(each, "a setting"));
-      require(setting.find('=') != setting.npos && setting[0] != '=',
-              "a setting must have the form KEY=VALUE");
-    }
-  }
+void changeInstall(const api::InstallOptionsChange& given, Install& install) {
+  changeLine(given.package, "Package", install.package);
+  changeLine(given.sha256, "SHA256", install.sha256);
+  changeLine(given.version, "Version", install.version);
+  changeLine(given.advertise, "Advertise", install.advertise);
+  install.noDocker = given.noDocker.value_or(install.noDocker);
+  install.container = given.container.value_or(install.container);
+  install.settings = given.settings.value_or(install.settings);
+  require(install.settings.size() <= maxEntries, "Settings must be a list of at most 50 strings");
+  for (const std::string& each : install.settings)
+    require(lineOf(each, "a setting").find('=') != each.npos && each[0] != '=',
+            "a setting must have the form KEY=VALUE");
   const std::string& url = install.package;
   require(url.empty() || url.starts_with("http://") || url.starts_with("https://"),
           "the package must be an http or https URL that new hosts can download");
@@ -117,27 +85,22 @@ int64_t Spec::cooldownSeconds() const {
   return parsed ? std::chrono::floor<std::chrono::seconds>(*parsed).count() : 0;
 }
 
-void readSpec(const rapidjson::Value& request, Spec& spec) {
-  requireKnownMembers(request, "a pool",
-                      {"Name", "Provider", "Options", "Secret", "Labels", "Min", "Max", "CPU",
-                       "Cooldown", "NodeNanoCPUs", "NodeMemory", "Paused", "Install"});
-  readField(request, "Name", spec.name);
+void changeSpec(const api::PoolSpec& given, Spec& spec) {
+  changeLine(given.name, "Name", spec.name);
   require(isPoolName(spec.name),
           "invalid pool name " + labels::shown(spec.name) +
               "; host names are made from it, so use up to 40 lowercase letters, digits and "
               "inner hyphens");
-  providers::readAccount(request, spec.account);
-  readField(request, "Min", spec.min);
-  readField(request, "Max", spec.max);
-  readField(request, "CPU", spec.cpu);
-  readField(request, "Cooldown", spec.cooldown);
-  readField(request, "NodeNanoCPUs", spec.nodeNanoCpus);
-  readField(request, "NodeMemory", spec.nodeMemory);
-  readField(request, "Paused", spec.isPaused);
-  if (const rapidjson::Value& given = base::child(request, "Labels"); !given.IsNull())
-    mergeLabels(given, spec.labels);
-  if (const rapidjson::Value& given = base::child(request, "Install"); !given.IsNull())
-    readInstall(given, spec.install);
+  providers::changeAccount(given, spec.account);
+  spec.min = given.min.value_or(spec.min);
+  spec.max = given.max.value_or(spec.max);
+  spec.cpu = given.cpu.value_or(spec.cpu);
+  changeLine(given.cooldown, "Cooldown", spec.cooldown);
+  spec.nodeNanoCpus = given.nodeNanoCpus.value_or(spec.nodeNanoCpus);
+  spec.nodeMemory = given.nodeMemory.value_or(spec.nodeMemory);
+  spec.isPaused = given.isPaused.value_or(spec.isPaused);
+  mergeLabels(given.labels, spec.labels);
+  if (given.install) changeInstall(*given.install, spec.install);
   require(spec.max <= maxPoolSize, "--max can be at most 1000");
   require(spec.min <= spec.max, "--min " + std::to_string(spec.min) + " is greater than --max " +
                                     std::to_string(spec.max));

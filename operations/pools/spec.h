@@ -39,10 +39,9 @@ struct Spec {
   int64_t cooldownSeconds() const;
 };
 
-// Replaces the fields for which the request has a member, and checks the result. Options and labels
-// are merged, and null removes one. Throws base::ApiError with status 400.
-void readSpec(const rapidjson::Value& request, Spec& spec);
-// Writes the members into an open object.
+// Replaces the fields that are given, and checks the result. Throws base::ApiError with status 400.
+void changeSpec(const api::PoolSpec& given, Spec& spec);
+// Writes the stored format into an open object. It has the members of api::PoolSpec.
 void writeSpec(base::JsonWriter& json, const Spec& spec);
 
 std::vector<std::string> installerArguments(const Install& install);

@@ -14,10 +14,10 @@ Module::Module(catalog::Context& c, services::Module& services, hooks::Module& h
                   return services::dataOf(*secret);
                 }}),
       hooks_(hooks) {
-  c.routes.add({"GET", "/drover/pool-providers", "pool.providers",
+  c.routes.add({"GET", "/drover/pool-providers", "pool.providers", catalog::Target::none,
                 "Lists the providers of node pools that this node has, with their options."},
                [this](const auto&) { return programs.list("pool"); });
-  c.routes.add({"GET", "/drover/zone-providers", "zone.providers",
+  c.routes.add({"GET", "/drover/zone-providers", "zone.providers", catalog::Target::none,
                 "Lists the providers of DNS zones that this node has, with their options."},
                [this](const auto&) { return programs.list("zone"); });
 }

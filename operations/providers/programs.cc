@@ -173,20 +173,20 @@ base::Task<> Programs::check(std::string kind, Account account) {
   if (!why.empty()) throw base::ApiError(400, why);
 }
 
-base::Task<std::string> Programs::list(std::string kind) {
+base::Task<std::vector<api::Provider>> Programs::list(std::string kind) {
   std::map<std::string, std::string> all = paths();
   for (const Description& each : builtIn_) all[each.name];
-  base::JsonWriter json;
-  json.list();
+  std::vector<api::Provider> shown;
   for (const auto& each : all) {
     try {
       const Description description = co_await describe(each.first);
-      if (description.kind == kind) writeDescription(json, description);
+      if (description.kind == kind) shown.push_back(shownProvider(description));
     } catch (const ProviderError& error) {
-      json.object().member("Name", each.first).member("Error", error.what()).endObject();
+      shown.emplace_back().name = each.first;
+      shown.back().error = error.what();
     }
   }
-  co_return json.endList().text() + "\n";
+  co_return shown;
 }
 
 }  // namespace providers

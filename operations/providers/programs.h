@@ -61,9 +61,9 @@ class Programs {
   // and takes the options and the secret.
   base::Task<> check(std::string kind, Account account);
 
-  // Returns the JSON list of the providers of a kind. One that does not describe itself has only
+  // Returns the providers of a kind. One that does not describe itself has only
   // Name and Error.
-  base::Task<std::string> list(std::string kind);
+  base::Task<std::vector<api::Provider>> list(std::string kind);
 
  private:
   std::map<std::string, std::string> paths() const;  // by name

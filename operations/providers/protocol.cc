@@ -36,14 +36,12 @@ bool isCredentialName(const std::string& option) {
       endsWith);
 }
 
-void mergeOptions(const rapidjson::Value& given, Options& options) {
-  if (!given.IsObject()) throw base::ApiError(400, "Options must be an object of strings");
-  for (const auto& each : given.GetObject()) {
-    const std::string name(base::asText(each.name));
+void mergeOptions(const api::MapChanges& given, Options& options) {
+  for (const auto& [name, value] : given) {
     if (!isNameOf(name, "-_."))
       throw base::ApiError(400, "invalid option name " + labels::shown(name) +
                                     "; use letters, digits, hyphens, underscores and dots");
-    if (each.value.IsNull()) {
+    if (!value) {
       options.erase(name);
       continue;
     }
@@ -51,19 +49,11 @@ void mergeOptions(const rapidjson::Value& given, Options& options) {
       throw base::ApiError(400, "option " + name +
                                     " is a credential; put it into a secret with \"docker secret "
                                     "create\", and name that with --secret");
-    if (!each.value.IsString() || each.value.GetStringLength() > maxOptionBytes ||
-        !base::isText(base::asText(each.value)))
+    if (value->size() > maxOptionBytes || !base::isText(*value))
       throw base::ApiError(400, "option " + name + " must be a string of at most 4096 bytes");
-    options[name] = base::asText(each.value);
+    options[name] = *value;
   }
   if (options.size() > maxOptions) throw base::ApiError(400, "there can be at most 100 options");
-}
-
-void readText(const rapidjson::Value& request, const char* name, std::string& field) {
-  const rapidjson::Value* given = base::member(request, name);
-  if (!given) return;
-  if (!given->IsString()) throw base::ApiError(400, std::string(name) + " must be a string");
-  field = base::asText(*given);
 }
 
 // Hides each word of the secret, since a message can quote any part of a file with several values.
@@ -85,14 +75,17 @@ void hideWords(std::string& text, std::string_view secret) {
 
 }  // namespace
 
-void readAccount(const rapidjson::Value& request, Account& account) {
-  readText(request, "Provider", account.provider);
-  readText(request, "Secret", account.secret);
-  if (const rapidjson::Value& options = base::child(request, "Options"); !options.IsNull())
-    mergeOptions(options, account.options);
+void changeAccount(const api::ProviderAccountChange& change, Account& account) {
+  account.provider = change.provider.value_or(account.provider);
+  account.secret = change.secret.value_or(account.secret);
+  mergeOptions(change.options, account.options);
   if (account.provider.empty()) throw base::ApiError(400, "name a provider with --provider");
   if (!isProviderName(account.provider))
     throw base::ApiError(400, "invalid provider name " + labels::shown(account.provider));
+}
+
+api::ProviderAccount shownAccount(const Account& account) {
+  return {account.provider, account.options, account.secret};
 }
 
 void writeAccount(base::JsonWriter& json, const Account& account) {
@@ -117,16 +110,18 @@ std::optional<Description> decodeDescription(std::string name, const rapidjson::
   return description;
 }
 
-void writeDescription(base::JsonWriter& json, const Description& description) {
-  json.object().member("Name", description.name).member("Kind", description.kind);
-  json.member("Description", description.help).list("Options");
-  for (const Description::Option& each : description.options) {
-    json.object().member("Name", each.name).member("Description", each.help);
-    json.member("Default", each.fallback).member("Required", each.isRequired).endObject();
-  }
-  json.endList().member("OtherOptions", description.takesOtherOptions);
-  json.member("Secret", description.secretHelp).member("SecretRequired", description.needsSecret);
-  json.endObject();
+api::Provider shownProvider(const Description& description) {
+  api::Provider shown;
+  shown.name = description.name;
+  shown.kind = description.kind;
+  shown.description = description.help;
+  std::vector<api::ProviderOption>& options = shown.options.emplace();
+  for (const Description::Option& each : description.options)
+    options.push_back({each.name, each.help, each.fallback, each.isRequired});
+  shown.takesOtherOptions = description.takesOtherOptions;
+  shown.secret = description.secretHelp;
+  shown.needsSecret = description.needsSecret;
+  return shown;
 }
 
 std::string whyUnusable(const Description& description, const Account& account) {

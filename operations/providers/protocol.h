@@ -11,6 +11,7 @@
 
 #include "base/command.h"
 #include "base/json.h"
+#include "clients/api/providers.h"
 
 namespace providers {
 
@@ -24,9 +25,10 @@ struct Account {
   bool operator==(const Account&) const = default;
 };
 
-// Replaces the fields for which the request has a member: Provider, Options and Secret. Options are
-// merged, and null removes one. Throws base::ApiError with status 400.
-void readAccount(const rapidjson::Value& request, Account& account);
+// Throws base::ApiError with status 400.
+void changeAccount(const api::ProviderAccountChange& change, Account& account);
+api::ProviderAccount shownAccount(const Account& account);
+// For the stored formats of pools and zones.
 void writeAccount(base::JsonWriter& json, const Account& account);
 
 // The response to the verb `options`.
@@ -47,7 +49,7 @@ struct Description {
 
 // Returns nothing if the response is not a description.
 std::optional<Description> decodeDescription(std::string name, const rapidjson::Value& response);
-void writeDescription(base::JsonWriter& json, const Description& description);
+api::Provider shownProvider(const Description& description);
 
 // Returns why the provider cannot work with the account, or an empty string.
 std::string whyUnusable(const Description& description, const Account& account);

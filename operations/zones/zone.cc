@@ -12,8 +12,7 @@ namespace {
 
 constexpr uint64_t maxTtl = 86'400;
 
-std::string hostNameIn(const rapidjson::Value& value, const std::string& what) {
-  const std::string_view text = value.IsString() ? base::asText(value) : "";
+std::string hostNameIn(const std::string& text, const std::string& what) {
   const std::optional<std::string> name = labels::parseDnsName(text);
   if (!name || name->starts_with('*') || overlay::Address::parse(*name))
     throw base::ApiError(400, "invalid " + what + " " + labels::shown(text) +
@@ -21,40 +20,18 @@ std::string hostNameIn(const rapidjson::Value& value, const std::string& what) {
   return *name;
 }
 
-void writeSpec(base::JsonWriter& json, const Zone& zone) {
-  json.member("Name", zone.name);
-  providers::writeAccount(json, zone.account);
-  json.member("TTL", zone.ttl).member("Private", zone.isPrivate).member("Target", zone.target);
-  json.member("CreatedAt", zone.createdAt);
-}
-
 }  // namespace
 
-void readSpec(std::string_view request, Zone& zone) {
-  const rapidjson::Document json = base::parseJson(request);
-  if (!json.IsObject()) throw base::ApiError(400, "the request must be a JSON object");
-  if (zone.name.empty()) zone.name = hostNameIn(base::child(json, "Name"), "zone name");
-  for (const auto& each : json.GetObject()) {
-    const std::string_view member = base::asText(each.name);
-    const rapidjson::Value& value = each.value;
-    if (member == "Name") {
-      if (hostNameIn(value, "zone name") != zone.name)
-        throw base::ApiError(400, "a zone cannot be renamed");
-    } else if (member == "TTL") {
-      if (!value.IsUint() || value.GetUint() == 0 || value.GetUint() > maxTtl)
-        throw base::ApiError(400, "the TTL must be from 1 to 86400 seconds");
-      zone.ttl = value.GetUint();
-    } else if (member == "Private") {
-      if (!value.IsBool()) throw base::ApiError(400, "Private must be true or false");
-      zone.isPrivate = value.GetBool();
-    } else if (member == "Target") {
-      zone.target =
-          value.IsString() && base::asText(value).empty() ? "" : hostNameIn(value, "target");
-    } else if (member != "Provider" && member != "Options" && member != "Secret") {
-      throw base::ApiError(400, "unknown member " + labels::shown(member));
-    }
-  }
-  providers::readAccount(json, zone.account);
+void changeZone(const api::ZoneSpec& given, Zone& zone) {
+  if (zone.name.empty()) zone.name = hostNameIn(given.name.value_or(""), "zone name");
+  if (given.name && hostNameIn(*given.name, "zone name") != zone.name)
+    throw base::ApiError(400, "a zone cannot be renamed");
+  if (given.ttl && (*given.ttl == 0 || *given.ttl > maxTtl))
+    throw base::ApiError(400, "the TTL must be from 1 to 86400 seconds");
+  zone.ttl = static_cast<uint32_t>(given.ttl.value_or(zone.ttl));
+  zone.isPrivate = given.isPrivate.value_or(zone.isPrivate);
+  if (given.target) zone.target = given.target->empty() ? "" : hostNameIn(*given.target, "target");
+  providers::changeAccount(given, zone.account);
 }
 
 std::string canonicalName(std::string_view name) {
@@ -68,12 +45,21 @@ std::string_view stateOf(const Zone& zone, const ZoneStatus& status) {
   return std::ranges::count(status.names, "pending", &NameEntry::state) ? "pending" : "synced";
 }
 
-void writeZone(base::JsonWriter& json, const Zone& zone, const ZoneStatus& status) {
-  writeSpec(json.object().member("ID", zone.id), zone);
-  json.member("State", stateOf(zone, status)).member("Message", status.error);
-  json.member("SyncedAt", status.syncedAt).member("Names", status.names.size());
-  json.member("Conflicts", std::ranges::count(status.names, "conflict", &NameEntry::state));
-  json.endObject();
+api::Zone shownZone(const Zone& zone, const ZoneStatus& status) {
+  api::Zone shown;
+  static_cast<api::ProviderAccount&>(shown) = providers::shownAccount(zone.account);
+  shown.id = zone.id;
+  shown.name = zone.name;
+  shown.ttl = zone.ttl;
+  shown.isPrivate = zone.isPrivate;
+  shown.target = zone.target;
+  shown.createdAt = zone.createdAt;
+  shown.state = stateOf(zone, status);
+  shown.message = status.error;
+  shown.syncedAt = status.syncedAt;
+  shown.names = status.names.size();
+  shown.conflicts = std::ranges::count(status.names, "conflict", &NameEntry::state);
+  return shown;
 }
 
 std::string namesJson(const std::vector<NameEntry>& names) {
@@ -91,7 +77,9 @@ std::string namesJson(const std::vector<NameEntry>& names) {
 
 std::string encodeZone(const Zone& zone) {
   base::JsonWriter json;
-  writeSpec(json.object(), zone);
+  providers::writeAccount(json.object().member("Name", zone.name), zone.account);
+  json.member("TTL", zone.ttl).member("Private", zone.isPrivate).member("Target", zone.target);
+  json.member("CreatedAt", zone.createdAt);
   return json.member("Serial", zone.serial).member("Purging", zone.isPurging).endObject().text();
 }
 

@@ -39,13 +39,14 @@ struct ZoneStatus {
   bool operator==(const ZoneStatus&) const = default;
 };
 
-// Replaces the fields for which the request has a member. Throws base::ApiError with status 400.
-void readSpec(std::string_view request, Zone& zone);
+// Replaces the fields that are given. Throws base::ApiError with status 400.
+void changeZone(const api::ZoneSpec& given, Zone& zone);
 // Returns a zone's name as it is stored.
 std::string canonicalName(std::string_view name);
 
 std::string_view stateOf(const Zone& zone, const ZoneStatus& status);
-void writeZone(base::JsonWriter& json, const Zone& zone, const ZoneStatus& status);
+api::Zone shownZone(const Zone& zone, const ZoneStatus& status);
+// Returns a list of api::ZoneName, which is also how a status stores them.
 std::string namesJson(const std::vector<NameEntry>& names);
 
 std::string encodeZone(const Zone& zone);

@@ -15,30 +15,33 @@ constexpr base::milliseconds passWithin(300'000), passPoll(100);
 ZoneRoutes::ZoneRoutes(catalog::Context& c, providers::Programs& programs,
                        ZoneController& controller)
     : c_(c), programs_(programs), controller_(controller) {
-  c.routes.add({"GET", "/drover/zones", "zone.read", "Lists the DNS zones."},
+  c.routes.add({"GET", "/drover/zones", "zone.read", catalog::Target::none, "Lists the DNS zones."},
                [this](const auto&) { return list(); });
-  c.routes.add(
-      {"POST", "/drover/zones", "zone.create",
-       "Adds a DNS zone, if its provider can list it. With `dry-run=1`, returns its names instead.",
+  c.routes.add<api::ZoneSpec>(
+      {"POST", "/drover/zones?dry-run:boolean", "zone.create", catalog::Target::none,
+       "Adds a DNS zone, if its provider can list it. With `dry-run`, it responds with 200 and a "
+       "list of [ZoneName](#zonename) instead.",
        maxSpecBytes, 201},
-      [this](const auto& request) { return create(request); });
-  c.routes.declareMembers("Name Provider Options Secret TTL Private Target ...");
-  c.routes.add({"GET", "/drover/zones/{name}", "zone.read", "Returns a DNS zone."},
-               [this](const auto& request) { return shown(find(request.object)); });
+      [this](const auto& request, const auto& body) { return create(request, body); });
   c.routes.add(
-      {"GET", "/drover/zones/{name}/records", "zone.read",
-       "Lists the names of a DNS zone, with their states and records."},
-      [this](const auto& request) { return namesJson(statusOf(find(request.object)).names); });
-  c.routes.add({"POST", "/drover/zones/{name}/update", "zone.update",
-                "Changes the given members of a DNS zone.", maxSpecBytes},
-               [this](const auto& request) { return update(request); });
-  c.routes.declareMembers("Name Provider Options Secret TTL Private Target ...");
-  c.routes.add({"POST", "/drover/zones/{name}/sync", "zone.sync",
+      {"GET", "/drover/zones/{name}", "zone.read", catalog::Target::none, "Returns a DNS zone."},
+      [this](const auto& request) { return shown(find(request.object)); });
+  c.routes.add({"GET", "/drover/zones/{name}/records", "zone.read", catalog::Target::none,
+                "Lists the names of a DNS zone, with their states and records."},
+               [this](const auto& request) {
+                 return base::Encoded<std::vector<api::ZoneName>>{
+                     namesJson(statusOf(find(request.object)).names)};
+               });
+  c.routes.add<api::ZoneSpec>(
+      {"POST", "/drover/zones/{name}/update", "zone.update", catalog::Target::none,
+       "Changes the given members of a DNS zone.", maxSpecBytes},
+      [this](const auto& request, const auto& body) { return update(request.object, body); });
+  c.routes.add({"POST", "/drover/zones/{name}/sync", "zone.sync", catalog::Target::none,
                 "Lists a DNS zone now, and corrects its records."},
                [this](const auto& request) { return sync(request.object); });
   c.routes.add(
-      {"DELETE", "/drover/zones/{name}", "zone.remove",
-       "Removes a DNS zone. With `purge=1`, first deletes the records that drover created."},
+      {"DELETE", "/drover/zones/{name}?purge:boolean", "zone.remove", catalog::Target::none,
+       "Removes a DNS zone. With `purge`, first deletes the records that drover created."},
       [this](const auto& request) { return remove(request); });
 }
 
@@ -53,19 +56,15 @@ ZoneStatus ZoneRoutes::statusOf(const Zone& zone) const {
   return c_.store.get(statusKind, zone.id).value_or(ZoneStatus());
 }
 
-std::string ZoneRoutes::shown(const Zone& zone) const {
-  base::JsonWriter json;
-  writeZone(json, zone, statusOf(zone));
-  return json.text();
+api::Zone ZoneRoutes::shown(const Zone& zone) const {
+  return shownZone(zone, statusOf(zone));
 }
 
-std::string ZoneRoutes::list() const {
-  std::map<std::string, std::string> byName;
-  for (const auto& [id, zone] : c_.store.list(zoneKind)) byName[zone.name] = shown(zone);
-  base::JsonWriter json;
-  json.list();
-  for (const auto& each : byName) json.raw(each.second);
-  return json.endList().text();
+std::vector<api::Zone> ZoneRoutes::list() const {
+  std::vector<api::Zone> all;
+  for (const auto& [id, zone] : c_.store.list(zoneKind)) all.push_back(shown(zone));
+  std::ranges::sort(all, {}, &api::Zone::name);
+  return all;
 }
 
 // In all environments.
@@ -88,9 +87,10 @@ base::Task<> ZoneRoutes::insert(Zone zone) {
   co_await c_.store.create(zoneKind, zone.id, zone, catalog::Wait::allNodes, zone.name);
 }
 
-base::Task<std::string> ZoneRoutes::create(const catalog::ApiRequest& request) {
+base::Task<base::Encoded<api::Zone>> ZoneRoutes::create(const catalog::ApiRequest& request,
+                                                        const api::ZoneSpec& body) {
   Zone zone;
-  readSpec(request.body, zone);
+  changeZone(body, zone);
   zone.id = catalog::randomId();
   zone.createdAt = base::rfc3339Now();
   requireUnused(zone.name);
@@ -98,11 +98,11 @@ base::Task<std::string> ZoneRoutes::create(const catalog::ApiRequest& request) {
   const std::vector<NameEntry> names = co_await controller_.preview(zone);
   if (request.query.flag("dry-run")) {
     request.extras.status = 200;
-    co_return namesJson(names);
+    co_return base::Encoded<api::Zone>{namesJson(names)};
   }
   std::function<base::Task<>()> work = [this, zone] { return insert(zone); };
   co_await c_.whole.store.withLease("zones", "add zone " + zone.name, std::move(work));
-  co_return shown(zone);
+  co_return base::Encoded<api::Zone>{base::encodeJson(shown(zone))};
 }
 
 base::Task<> ZoneRoutes::edit(Zone zone, std::function<void(Zone&)> change) {
@@ -131,9 +131,9 @@ base::Task<> ZoneRoutes::awaitPass(Zone zone) {
       504, "zone " + zone.name + " is still being synced; see \"docker drover zone ls\"");
 }
 
-base::Task<std::string> ZoneRoutes::update(const catalog::ApiRequest& request) {
-  const Zone before = find(request.object);
-  std::function<void(Zone&)> change = [&request](Zone& zone) { readSpec(request.body, zone); };
+base::Task<api::Zone> ZoneRoutes::update(std::string name, const api::ZoneSpec& body) {
+  const Zone before = find(name);
+  std::function<void(Zone&)> change = [&body](Zone& zone) { changeZone(body, zone); };
   Zone zone = before;
   change(zone);
   if (zone.account != before.account) {
@@ -144,7 +144,7 @@ base::Task<std::string> ZoneRoutes::update(const catalog::ApiRequest& request) {
   co_return shown(find(zone.id));
 }
 
-base::Task<std::string> ZoneRoutes::sync(std::string name) {
+base::Task<api::Zone> ZoneRoutes::sync(std::string name) {
   const Zone zone = find(name);
   std::function<void(Zone&)> nothing = [](Zone&) {};
   co_await edit(zone, std::move(nothing));
@@ -152,7 +152,7 @@ base::Task<std::string> ZoneRoutes::sync(std::string name) {
   co_return shown(find(name));
 }
 
-base::Task<std::string> ZoneRoutes::remove(const catalog::ApiRequest& request) {
+base::Task<> ZoneRoutes::remove(const catalog::ApiRequest& request) {
   const Zone zone = find(request.object);
   if (request.query.flag("purge")) {
     std::function<void(Zone&)> purge = [](Zone& stored) { stored.isPurging = true; };
@@ -162,7 +162,6 @@ base::Task<std::string> ZoneRoutes::remove(const catalog::ApiRequest& request) {
     co_await c_.store.erase(zoneKind, zone.id, catalog::Wait::allNodes, zone.name);
     co_await c_.store.erase(statusKind, zone.id, catalog::Wait::quorum, zone.name);
   }
-  co_return "";
 }
 
 }  // namespace zones

@@ -14,14 +14,15 @@ class ZoneRoutes {
  private:
   Zone find(const std::string& name) const;
   ZoneStatus statusOf(const Zone& zone) const;
-  std::string shown(const Zone& zone) const;
-  std::string list() const;
+  api::Zone shown(const Zone& zone) const;
+  std::vector<api::Zone> list() const;
   void requireUnused(const std::string& name) const;
   base::Task<> insert(Zone zone);
-  base::Task<std::string> create(const catalog::ApiRequest& request);
-  base::Task<std::string> update(const catalog::ApiRequest& request);
-  base::Task<std::string> sync(std::string name);
-  base::Task<std::string> remove(const catalog::ApiRequest& request);
+  base::Task<base::Encoded<api::Zone>> create(const catalog::ApiRequest& request,
+                                              const api::ZoneSpec& body);
+  base::Task<api::Zone> update(std::string name, const api::ZoneSpec& body);
+  base::Task<api::Zone> sync(std::string name);
+  base::Task<> remove(const catalog::ApiRequest& request);
   base::Task<> edit(Zone zone, std::function<void(Zone&)> change);
   base::Task<> awaitPass(Zone zone);
 

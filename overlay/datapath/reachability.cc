@@ -8,6 +8,7 @@
 
 #include "base/json.h"
 #include "base/wall_clock.h"
+#include "clients/api/network.h"
 
 namespace overlay {
 namespace {
@@ -109,31 +110,29 @@ base::Task<std::string> DataPath::report() {
   co_await settled();
   asksPeers_ = false;
   int64_t now = base::unixTime();
-  base::JsonWriter json;
-  json.object().member("Error", fault_).member("Fault", fault_);
-  json.member("MTU", own_.mtu).list("Peers");
+  api::Mesh mesh{fault_, own_.mtu, {}};
   for (const cluster::Node& node : parts_.nodes.nodes()) {
     if (node.self) continue;
-    json.object().member("ID", node.id.text()).member("Name", node.name);
-    json.member("Address", node.address).member("Up", node.up);
-    Address inMesh = meshAddress(parts_.nodes.clusterId(), node.id);
-    json.member("Reachability", wordFor(wayTo(node.id))).member("Way", wordFor(wayTo(node.id)));
-    if (auto roundTrip = probes_.table().roundTrip(inMesh))
-      json.member("RoundTripMicroseconds", static_cast<int64_t>(roundTrip->count()));
+    api::MeshPeer& shown = mesh.peers.emplace_back();
+    shown.id = node.id.text();
+    shown.name = node.name;
+    shown.address = node.address;
+    shown.isUp = node.up;
+    shown.reachability = wordFor(wayTo(node.id));
+    if (auto roundTrip = probes_.table().roundTrip(meshAddress(parts_.nodes.clusterId(), node.id)))
+      shown.roundTripMicroseconds = roundTrip->count();
     auto facts = hosts_.find(node.id);
-    if (facts != hosts_.end()) {
-      json.member("MTU", facts->second.mtu);
-      auto peer = peers_.find(facts->second.publicKey);
-      if (peer != peers_.end()) {
-        const MeshPeerState& state = peer->second;
-        json.member("Endpoint", state.endpoint);
-        json.member("SecondsSinceHandshake", state.handshake ? now - state.handshake : -1);
-        json.member("BytesReceived", state.received).member("BytesSent", state.sent);
-      }
-    }
-    json.endObject();
+    if (facts == hosts_.end()) continue;
+    shown.mtu = facts->second.mtu;
+    auto peer = peers_.find(facts->second.publicKey);
+    if (peer == peers_.end()) continue;
+    const MeshPeerState& state = peer->second;
+    shown.endpoint = state.endpoint;
+    shown.secondsSinceHandshake = state.handshake ? now - state.handshake : -1;
+    shown.bytesReceived = state.received;
+    shown.bytesSent = state.sent;
   }
-  co_return json.endList().endObject().text();
+  co_return base::encodeJson(mesh);
 }
 
 }  // namespace overlay

@@ -112,23 +112,20 @@ std::unique_ptr<auth::Gatekeeper::Watch> AccessControl::watch(Exchange& exchange
       match.route().action, [&exchange](const std::string& why) { exchange.stream->cancel(why); });
 }
 
-// An administrator's socket needs no decision for this node's environment. The shortcut saves about
-// a microsecond, which is a twentieth of a ping.
-base::Task<> AccessControl::serve(Exchange& exchange, Passage passage,
-                                  const RequestGuard::Handle& handle) {
-  const bool needsNoDecision =
-      exchange.caller.credential.kind == CredentialKind::socket && passage.environment.empty() &&
-      exchange.caller.environment.empty() &&
-      rules_[passage.route.index].permission != auth::Permission::anonymous &&
-      !deps_.audit.isEnabled();
-  if (!needsNoDecision) return decideAndServe(exchange, std::move(passage), handle);
+bool AccessControl::admitsAtOnce(Exchange& exchange, const Passage& passage) const {
+  const auth::ActionRule& rule = rules_[passage.route.index];
+  if (exchange.caller.credential.kind != CredentialKind::socket || !passage.environment.empty() ||
+      !exchange.caller.environment.empty() || rule.permission == auth::Permission::anonymous ||
+      deps_.audit.isEnabled())
+    return false;
   exchange.principal.role = catalog::Role::admin;
   exchange.principal.environment = deps_.context.view.environmentId();
-  return handle(exchange, passage.route);
+  exchange.isInAuditLog = rule.isAudited;  // see applyAllowList()
+  return true;
 }
 
-base::Task<> AccessControl::decideAndServe(Exchange& exchange, Passage passage,
-                                           const RequestGuard::Handle& handle) {
+AccessControl::Authorization AccessControl::authorize(Exchange& exchange, Passage passage) {
+  if (admitsAtOnce(exchange, passage)) return {};
   const RouteMatch match = passage.route;
   const Route& route = match.route();
   catalog::Principal& principal = exchange.principal;
@@ -148,8 +145,7 @@ base::Task<> AccessControl::decideAndServe(Exchange& exchange, Passage passage,
       throw base::ApiError(503, "this node is locked or not in a cluster; sign in at another node");
     principal = {Sender::web};
     checkProtocol(exchange, match);
-    co_await handle(exchange, match);
-    co_return;
+    return {};
   }
 
   const auth::Decision decision = decide(exchange, match);
@@ -161,14 +157,11 @@ base::Task<> AccessControl::decideAndServe(Exchange& exchange, Passage passage,
   }
   if (!principal.isAdmin())
     takeSeat(exchange, principal.user.empty() ? principal.credential : principal.user);
-  const std::unique_ptr<auth::Gatekeeper::Watch> open = watch(exchange, decision, match);
-  if (decision.environment != deps_.context.view.environmentId() &&
-      !isServedByAnyNode(route, principal)) {
-    co_await forward(exchange, match);
-    co_return;
-  }
-  if (!principal.isAdmin()) checkProtocol(exchange, match);
-  co_await handle(exchange, match);
+  Authorization authorized{decision.environment != deps_.context.view.environmentId() &&
+                               !isServedByAnyNode(route, principal),
+                           watch(exchange, decision, match)};
+  if (!authorized.isForAnotherEnvironment && !principal.isAdmin()) checkProtocol(exchange, match);
+  return authorized;
 }
 
 base::Task<> AccessControl::forward(Exchange& exchange, RouteMatch match) {
@@ -210,22 +203,18 @@ base::Task<> AccessControl::forward(Exchange& exchange, RouteMatch match) {
   throw base::ApiError(503, "no node of the environment " + name + " can be reached: " + why);
 }
 
-base::Task<> AccessControl::guard(Exchange& exchange, RouteMatch match,
-                                  const RequestGuard::Handle& handle) {
+base::Task<RouteMatch> AccessControl::applyAllowList(Exchange& exchange, RouteMatch match) {
   const bool isAudited = rules_[match.index].isAudited && deps_.audit.isEnabled();
   // The request that creates the first user turns the log on, and its outcome belongs there.
   exchange.isInAuditLog = rules_[match.index].isAudited;
   // The allow-list is about Docker's routes; those for the whole cluster reach no engine.
   const bool isDockers =
       match.route().reach != Reach::cluster || !match.route().pattern.starts_with("/drover/");
-  if (!isAudited)
-    return exchange.principal.isAdmin() || !isDockers ? handle(exchange, match)
-                                                      : deps_.guard.pass(exchange, match, handle);
-  if (!isDockers || !deps_.context.agent.clustered())
-    return auditAndHandle(exchange, match, handle);
-  return deps_.guard.pass(exchange, match, [this, &handle](Exchange& checked, RouteMatch again) {
-    return auditAndHandle(checked, again, handle);
-  });
+  // The audit log tells what an admin's request has that the allow-list would refuse.
+  const bool isChecked =
+      isAudited ? deps_.context.agent.clustered() : !exchange.principal.isAdmin();
+  if (!isDockers || !isChecked) co_return match;
+  co_return co_await deps_.guard.admit(exchange, match);
 }
 
 audit::Entry AccessControl::entryFor(Exchange& exchange, const Route& route) const {
@@ -250,13 +239,12 @@ audit::Entry AccessControl::entryFor(Exchange& exchange, const Route& route) con
   return entry;
 }
 
-base::Task<> AccessControl::auditAndHandle(Exchange& exchange, RouteMatch match,
-                                           const RequestGuard::Handle& handle) {
+void AccessControl::writeAuditEntry(Exchange& exchange, const RouteMatch& match) {
+  if (!exchange.isInAuditLog || !deps_.audit.isEnabled()) return;
   if (!deps_.audit.write(entryFor(exchange, match.route())) && !exchange.principal.isAdmin())
     throw base::ApiError(503,
                          "this node cannot write its audit log, so only admins can make changes; "
                          "ask an admin to free disk space");
-  return handle(exchange, match);
 }
 
 void AccessControl::finished(Exchange& exchange, const RequestSummary& request) {
@@ -293,8 +281,9 @@ std::unique_ptr<auth::Gatekeeper::Watch> AccessControl::admitHttp2(Exchange& exc
 }
 
 base::Task<> AccessControl::whoami(Exchange& exchange, RouteMatch) {
-  const std::string body =
-      auth::whoami(deps_.auth.site, exchange.caller.credential, exchange.principal);
+  const std::string body = base::encodeJson(auth::whoami(
+                               deps_.auth.site, exchange.caller.credential, exchange.principal)) +
+                           "\n";
   co_await sendJson(exchange, 200, deps_.local.commonHeaders(), body);
 }
 

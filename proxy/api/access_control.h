@@ -33,12 +33,22 @@ class AccessControl {
   // For a connection that has completed the handshake of a tcp:// listener.
   auth::Credential credentialOf(const base::TlsPeer& peer) const;
 
-  // Calls `handle` if the request is allowed and for this environment, and forwards it if it is for
-  // another. Throws base::ApiError for a refusal. `handle` reads the request's parameters, and
-  // calls guard().
-  base::Task<> serve(Exchange& exchange, Passage passage, const RequestGuard::Handle& handle);
-  // Applies the allow-list, writes the first entry of the audit log, and calls `handle`.
-  base::Task<> guard(Exchange& exchange, RouteMatch match, const RequestGuard::Handle& handle);
+  // Returns true for an administrator's socket and this node's environment, if nothing is audited.
+  // Such a request needs none of the following steps, which Api::serveClient() lists.
+  bool admitsAtOnce(Exchange& exchange, const Passage& passage) const;
+
+  struct Authorization {
+    bool isForAnotherEnvironment = false;
+    std::unique_ptr<auth::Gatekeeper::Watch> watch = {};  // ends the request when its role ends
+  };
+  // Checks the credential and the role, and sets the principal. Throws base::ApiError.
+  Authorization authorize(Exchange& exchange, Passage passage);
+  // Relays the request to a node of its environment.
+  base::Task<> forward(Exchange& exchange, RouteMatch match);
+  // Returns the route of the request as it was checked; see RequestGuard::admit().
+  base::Task<RouteMatch> applyAllowList(Exchange& exchange, RouteMatch match);
+  // Writes the request's first entry. If that fails, it throws base::ApiError for a non-admin.
+  void writeAuditEntry(Exchange& exchange, const RouteMatch& match);
 
   // HTTP/2 cannot be inspected or forwarded, so it is only for admins of this environment. The
   // result closes the connection when the role ends. `other` is the last route. Throws
@@ -54,16 +64,11 @@ class AccessControl {
   base::Task<> whoami(Exchange& exchange, RouteMatch match);
 
  private:
-  base::Task<> decideAndServe(Exchange& exchange, Passage passage,
-                              const RequestGuard::Handle& handle);
   auth::Decision decide(Exchange& exchange, const RouteMatch& match);
   void checkOrigin(const Exchange& exchange) const;
   void checkProtocol(const Exchange& exchange, const RouteMatch& match) const;
   std::unique_ptr<auth::Gatekeeper::Watch> watch(Exchange& exchange, const auth::Decision& decision,
                                                  const RouteMatch& match);
-  base::Task<> forward(Exchange& exchange, RouteMatch match);
-  base::Task<> auditAndHandle(Exchange& exchange, RouteMatch match,
-                              const RequestGuard::Handle& handle);
   audit::Entry entryFor(Exchange& exchange, const Route& route) const;
 
   Deps deps_;

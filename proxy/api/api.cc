@@ -3,6 +3,7 @@
 #include <optional>
 #include <utility>
 
+#include "base/scope_guard.h"
 #include "docker/query.h"
 #include "proxy/http/parameters.h"
 #include "proxy/http/respond.h"
@@ -22,14 +23,7 @@ Api::Api(const cluster::EnvironmentView& nodes, cluster::Causality& causality, L
       local_(local),
       apiVersions_(apiVersions),
       handlers_(handlers),
-      routes_(routesWith(registered)),
-      guard_([this](Exchange& exchange, RouteMatch match) {
-        const bool hasParameters =
-            nodes_.clustered() && match.route().parameters != Parameters::none;
-        return hasParameters ? guardWithParameters(exchange, match)
-                             : accessControl().guard(exchange, match, handle_);
-      }),
-      handle_(std::bind_front(&Api::handle, this)) {
+      routes_(routesWith(registered)) {
   accessControl().classify(routes_);
 }
 
@@ -44,12 +38,33 @@ void Api::authenticate(Exchange& exchange) const {
 
 base::Task<> Api::serve(Exchange& exchange, Passage passage) {
   if (exchange.fromNode) return handle(exchange, passage.route);
-  return accessControl().serve(exchange, std::move(passage), guard_);
+  // The shortcut saves about a microsecond, which is a twentieth of a ping.
+  if (!hasParameters(passage.route) && accessControl().admitsAtOnce(exchange, passage))
+    return handle(exchange, passage.route);
+  return serveClient(exchange, std::move(passage));
+}
+
+// The steps of a client's request. Each of them throws base::ApiError for a refusal.
+base::Task<> Api::serveClient(Exchange& exchange, Passage passage) {
+  AccessControl& access = accessControl();
+  RouteMatch route = passage.route;
+  const base::ScopeGuard reset([&exchange] { exchange.filterResponse = nullptr; });
+
+  const AccessControl::Authorization authorized = access.authorize(exchange, std::move(passage));
+  if (authorized.isForAnotherEnvironment) co_return co_await access.forward(exchange, route);
+  if (hasParameters(route)) route = co_await readParameters(exchange, route);
+  route = co_await access.applyAllowList(exchange, route);
+  access.writeAuditEntry(exchange, route);
+  co_await handle(exchange, route);
+}
+
+bool Api::hasParameters(const RouteMatch& match) const {
+  return nodes_.clustered() && match.route().parameters != Parameters::none;
 }
 
 // A body that is a form becomes part of the query, so that there is one place to read from, and
 // those who hear the call from us read the same.
-base::Task<> Api::guardWithParameters(Exchange& exchange, RouteMatch route) {
+base::Task<RouteMatch> Api::readParameters(Exchange& exchange, RouteMatch route) {
   base::Head& request = exchange.reader.head();
   if (route.route().parameters == Parameters::form && isForm(request)) {
     std::string form = co_await readBody(exchange, maxForm);
@@ -61,7 +76,7 @@ base::Task<> Api::guardWithParameters(Exchange& exchange, RouteMatch route) {
   route = match(routes_, request.method(), request.target());
   std::string fault = docker::parseQuery(route.query).fault;
   if (!fault.empty()) throw base::HttpError(400, fault);
-  co_await accessControl().guard(exchange, route, handle_);
+  co_return route;
 }
 
 base::Task<> Api::handle(Exchange& exchange, RouteMatch match) {

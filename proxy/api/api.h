@@ -50,7 +50,9 @@ class Api {
   base::Task<> fail(Exchange& exchange, int status, std::string message, bool close);
 
  private:
-  base::Task<> guardWithParameters(Exchange& exchange, RouteMatch match);
+  base::Task<> serveClient(Exchange& exchange, Passage passage);
+  bool hasParameters(const RouteMatch& match) const;
+  base::Task<RouteMatch> readParameters(Exchange& exchange, RouteMatch route);
   base::Task<> handle(Exchange& exchange, RouteMatch match);
   // A node's request that says what the node has seen: we see that before we act.
   base::Task<> handleSeen(Exchange& exchange, RouteMatch match, std::string seen);
@@ -61,7 +63,6 @@ class Api {
   catalog::ApiVersions& apiVersions_;
   Handlers handlers_;
   std::vector<Route> routes_;
-  const RequestGuard::Handle guard_, handle_;  // the steps after a client's request is allowed
 };
 
 }  // namespace proxy

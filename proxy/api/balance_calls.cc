@@ -107,7 +107,7 @@ base::Task<> BalanceCalls::clone(Exchange& exchange, RouteMatch match) {
   // An earlier container of that name may have left its weight.
   if (created.reply.status == 201 &&
       parts_.store.get(ingress::weightsKind).value_or(ingress::Weights()).contains(name)) {
-    std::string none = "{" + docker::jsonString(name) + ":null}";
+    api::WeightChanges none{{name, std::nullopt}};
     co_await parts_.ingress.changeWeights(std::move(none));
   }
   co_await sendAnswer(exchange, created.reply.status, created.reply.head, created.reply.body);

@@ -155,7 +155,7 @@ base::Task<> CreateCalls::explain(Exchange& exchange, RouteMatch match) {
     co_await sendRefusal(exchange, parts_.local.commonHeaders(), std::move(explained.refusal));
     co_return;
   }
-  std::string answer = scheduler::explanation(explained.placement, warnings);
+  std::string answer = base::encodeJson(scheduler::explanation(explained.placement, warnings));
   co_await sendJson(exchange, 200, parts_.local.commonHeaders(), answer);
 }
 

@@ -1,8 +1,8 @@
 #include "proxy/api/join_token_calls.h"
 
 #include "base/duration.h"
-#include "base/json.h"
 #include "base/wall_clock.h"
+#include "clients/api/nodes.h"
 #include "cluster/agent/environments.h"
 #include "cluster/catalog/join_tokens.h"
 #include "cluster/catalog/leadership.h"
@@ -15,25 +15,19 @@ constexpr size_t maxTokenRequest = 64 * 1024;  // bytes
 constexpr uint64_t maxTokenUses = 1000;
 constexpr std::chrono::hours longestTokenLife(365 * 24);
 
-cluster::LimitedToken requestedToken(std::string_view body, int64_t now) {
-  const rapidjson::Document json = base::parseJson(body.empty() ? "{}" : body);
+cluster::LimitedToken requestedToken(const api::NewJoinToken& body, int64_t now) {
   auto reject = [](const std::string& why) {
     throw base::ApiError(400, "cannot create the join token: " + why);
   };
-  if (!json.IsObject()) reject("the body must be a JSON object");
-  const std::optional<base::milliseconds> life =
-      base::parseDuration(base::member(json, "ValidFor") ? base::text(json, "ValidFor") : "1h");
+  const std::optional<base::milliseconds> life = base::parseDuration(body.validFor.value_or("1h"));
   if (!life || *life < std::chrono::seconds(1) || *life > longestTokenLife)
     reject("ValidFor must be a duration from 1s to 8760h, such as \"30m\"");
   cluster::LimitedToken token;
   token.expires = now + std::chrono::ceil<std::chrono::seconds>(*life).count();
-  if (base::member(json, "Uses")) token.usesLeft = base::number(json, "Uses");
+  token.usesLeft = body.uses.value_or(token.usesLeft);
   if (token.usesLeft == 0 || token.usesLeft > maxTokenUses)
     reject("Uses must be a number from 1 to 1000");
-  token.labels = base::textMap(json, "Labels");
-  const rapidjson::Value* given = base::member(json, "Labels");
-  if (given && (!given->IsObject() || given->MemberCount() != token.labels.size()))
-    reject("Labels must be an object of strings");
+  token.labels = body.labels;
   for (const auto& [key, value] : token.labels) {
     if (key.empty()) reject("a label has an empty key");
     if (std::optional<labels::Problem> problem = labels::problemOfNodeLabel(key, value))
@@ -42,12 +36,12 @@ cluster::LimitedToken requestedToken(std::string_view body, int64_t now) {
   return token;
 }
 
-void writeToken(base::JsonWriter& json, std::string_view id, const cluster::LimitedToken& token) {
-  json.member("ID", id).member("Expires", token.expires).member("UsesLeft", token.usesLeft);
-  json.members("Labels", token.labels);
+api::JoinToken shownToken(const std::string& id, const cluster::LimitedToken& token) {
+  return {id, token.expires, token.usesLeft, token.labels};
 }
 
-base::Task<std::string> createToken(catalog::Context& c, std::string_view request) {
+base::Task<api::IssuedJoinToken> createToken(catalog::Context& c,
+                                             const api::NewJoinToken& request) {
   const int64_t now = base::unixTime();
   const cluster::LimitedToken token = requestedToken(request, now);
   if (const std::string name = cluster::environmentOf(token.labels);
@@ -59,47 +53,40 @@ base::Task<std::string> createToken(catalog::Context& c, std::string_view reques
                          "cannot create the join token: the cluster has no quorum; restore or "
                          "remove the nodes that \"docker node ls\" shows as down");
   const catalog::IssuedToken issued = co_await catalog::issueJoinToken(c, token);
-  base::JsonWriter json;
-  writeToken(json.object(), issued.id, token);
-  json.member("Token", issued.text).members("Addresses", catalog::joinAddresses(c.agent));
-  co_return json.endObject().text() + "\n";
+  api::IssuedJoinToken response{shownToken(issued.id, token), issued.text,
+                                catalog::joinAddresses(c.agent)};
+  co_return response;
 }
 
-std::string listTokens(const catalog::ObjectStore& store) {
-  base::JsonWriter json;
-  json.list();
-  for (const auto& [id, token] : store.list(catalog::joinTokenKind)) {
-    writeToken(json.object(), id, token);
-    json.endObject();
-  }
-  return json.endList().text() + "\n";
+std::vector<api::JoinToken> listTokens(const catalog::ObjectStore& store) {
+  std::vector<api::JoinToken> all;
+  for (const auto& [id, token] : store.list(catalog::joinTokenKind))
+    all.push_back(shownToken(id, token));
+  return all;
 }
 
-base::Task<std::string> removeToken(catalog::ObjectStore& store, std::string prefix) {
+base::Task<> removeToken(catalog::ObjectStore& store, std::string prefix) {
   const std::map<std::string, cluster::LimitedToken> matches =
       store.list(catalog::joinTokenKind, prefix);
   if (matches.empty()) throw base::ApiError(404, "No such join token: " + prefix);
   if (matches.size() > 1)
     throw base::ApiError(400, "join token " + prefix + " is ambiguous; use more of its ID");
   co_await store.erase(catalog::joinTokenKind, matches.begin()->first);
-  co_return "";
 }
 
 }  // namespace
 
 void addJoinTokenRoutes(catalog::Context& c) {
-  c.routes.addClusterWide({"GET", "/drover/join-tokens", "join-token.read",
+  c.routes.addClusterWide({"GET", "/drover/join-tokens", "join-token.read", catalog::Target::none,
                            "Lists limited join tokens, without their secrets."},
                           [&c](const auto&) { return listTokens(c.whole.store); });
+  c.routes.addClusterWide<api::NewJoinToken>(
+      {"POST", "/drover/join-tokens", "join-token.create", catalog::Target::none,
+       "Creates a limited join token and returns it once.", maxTokenRequest, 201},
+      [&c](const auto&, const auto& body) { return createToken(c, body); });
   c.routes.addClusterWide(
-      {"POST", "/drover/join-tokens", "join-token.create",
-       "Creates a limited join token and returns it once. Body: `ValidFor` (default "
-       "`1h`), `Uses` (default 1), `Labels`.",
-       maxTokenRequest, 201},
-      [&c](const auto& request) { return createToken(c, request.body); });
-  c.routes.declareMembers("ValidFor Uses Labels");
-  c.routes.addClusterWide(
-      {"DELETE", "/drover/join-tokens/{id}", "join-token.remove", "Revokes a limited join token."},
+      {"DELETE", "/drover/join-tokens/{id}", "join-token.remove", catalog::Target::none,
+       "Revokes a limited join token."},
       [&c](const auto& request) { return removeToken(c.whole.store, request.object); });
 }
 

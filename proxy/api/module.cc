@@ -2,6 +2,7 @@
 
 #include "proxy/api/network_events.h"
 
+#include "proxy/api/api_description.h"
 #include "proxy/api/grant_routes.h"
 #include "proxy/api/join_token_calls.h"
 
@@ -11,6 +12,7 @@ namespace {
 const catalog::ApiRoutes& withOwnRoutes(catalog::Context& c, auth::Site& access) {
   addJoinTokenRoutes(c);
   addGrantRoutes(access);
+  addApiDescription(c.routes);
   return c.routes;
 }
 

@@ -61,13 +61,10 @@ NodeAddress::NodeAddress(catalog::Context& context, catalog::Daemon& daemon,
            .resync = std::chrono::minutes(5),
            .wakesOnNodes = false},
           [this] { return reconcile(); }) {
-  context.routes.addClusterWide({"POST", "/drover/node/address", "cluster.update",
-                                 "Changes the address of the node that receives the request. Body: "
-                                 "`Address`, `DataPathAddr`, "
-                                 "`Peers` (addresses of nodes that have moved too), `Force`.",
-                                 maxAddressRequest},
-                                [this](const auto& request) { return set(request.body); });
-  context.routes.declareMembers("Address:text DataPathAddr:text Peers:list Force:flag");
+  context.routes.addClusterWide<api::AddressChange>(
+      {"POST", "/drover/node/address", "cluster.update", catalog::Target::none,
+       "Changes the address of the node that receives the request.", maxAddressRequest},
+      [this](const auto&, const auto& body) { return set(body); });
   context.routes.addForAllNodes(
       "POST", "/drover/v1/node/connect-back", [&context](const catalog::ApiRequest& request) {
         const std::optional<cluster::NodeId> sender =
@@ -246,15 +243,14 @@ base::Task<> NodeAddress::awaitNodes(std::vector<cluster::NodeId> nodes) {
   }
 }
 
-base::Task<std::string> NodeAddress::set(std::string request) {
-  const rapidjson::Document json = base::parseJson(request);
-  const std::string address(base::text(json, "Address")), dataPath = dataPathAddressOf(json);
-  const std::vector<std::string> peers = base::texts(json, "Peers");
+base::Task<api::NodeAddresses> NodeAddress::set(api::AddressChange request) {
+  const std::string &address = request.address, dataPath = dataPathAddressOf(request.dataPath);
+  const std::vector<std::string>& peers = request.peers;
   if (address.empty() && dataPath.empty() && peers.empty())
     throw base::ApiError(400, "name an address, an interface, or a peer");
   const std::vector<cluster::HostAddress> host = co_await hostAddresses();
   cluster::NodeAddresses wanted = context_.agent.addresses();
-  const bool isForced = base::isTrue(json, "Force");
+  const bool isForced = request.isForced;
   if (isKnownCopy() && (!isForced || address.empty())) throw base::ApiError(409, copyError);
   const std::vector<cluster::Node> nodes = context_.agent.nodes();
   if (!address.empty()) {
@@ -285,9 +281,8 @@ base::Task<std::string> NodeAddress::set(std::string request) {
     found.push_back(id);
   }
   co_await awaitNodes(std::move(found));
-  base::JsonWriter response;
-  response.object().member("Address", wanted.advertise.text());
-  co_return response.member("DataPathAddr", wanted.dataPath).endObject().text();
+  api::NodeAddresses response{wanted.advertise.text(), wanted.dataPath};
+  co_return response;
 }
 
 }  // namespace proxy

@@ -4,6 +4,7 @@
 
 #include <string>
 
+#include "clients/api/nodes.h"
 #include "cluster/catalog/context.h"
 #include "cluster/catalog/controller.h"
 #include "overlay/datapath/data_path.h"
@@ -25,7 +26,7 @@ class NodeAddress {
   void recordCopy();
   bool isKnownCopy() const;
   void forgetCopy() const;
-  base::Task<std::string> set(std::string request);
+  base::Task<api::NodeAddresses> set(api::AddressChange request);
   base::Task<> requireReachable(cluster::NodeAddresses wanted);
   base::Task<> requireReachableAt(cluster::Endpoint address, cluster::Endpoint listen);
   base::Task<> awaitNodes(std::vector<cluster::NodeId> nodes);

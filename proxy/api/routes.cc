@@ -1,6 +1,5 @@
 #include "proxy/api/routes.h"
 
-#include "base/request_members.h"
 #include "base/url.h"
 #include "docker/heads.h"
 #include "proxy/api/protection_guard.h"
@@ -67,8 +66,6 @@ base::Task<> toModule(const Handlers& handlers, Exchange& exchange, RouteMatch m
   request.client = exchange.caller.address;
   request.credentialExpires = exchange.caller.credential.expires;
   if (route.maxBody > 0) request.body = co_await readBody(exchange, route.maxBody);
-  if (!route.members.empty())
-    request.body = base::canonicalRequest(std::move(request.body), route.members);
   std::string body;
   std::exception_ptr failure;
   try {
@@ -79,7 +76,7 @@ base::Task<> toModule(const Handlers& handlers, Exchange& exchange, RouteMatch m
   catalog::ApiExtras& extras = request.extras;
   exchange.audited.merge(extras.audited);
   if (failure) std::rethrow_exception(failure);
-  if (body.empty() && extras.status == 0) {
+  if (body.empty() && route.responseMedia.empty()) {
     co_await sendBare(exchange, 204);
     co_return;
   }
@@ -87,7 +84,7 @@ base::Task<> toModule(const Handlers& handlers, Exchange& exchange, RouteMatch m
   if (!route.isForNodes) extras.headers += std::get<LocalApi&>(handlers.all).commonHeaders();
   std::string head = docker::jsonHead(status, extras.headers);
   constexpr std::string_view json = "application/json";
-  if (!extras.contentType.empty()) head.replace(head.find(json), json.size(), extras.contentType);
+  if (!route.responseMedia.empty()) head.replace(head.find(json), json.size(), route.responseMedia);
   co_await sendAnswer(exchange, status, head, body);
 }
 

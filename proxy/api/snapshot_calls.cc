@@ -24,7 +24,7 @@ std::pair<std::string, std::string> snapshotNamed(const Exchange& exchange,
 
 base::Task<> SnapshotCalls::forget(Exchange& exchange, RouteMatch match) {
   const std::pair<std::string, std::string> names = snapshotNamed(exchange, match);
-  co_await storage_.admit(exchange.principal, names.first);
+  if (!exchange.principal.isAdmin()) co_await storage_.admit(names.first);
   co_await storage_.forget(names.first, names.second,
                            docker::parseQuery(match.query).flag("backups"));
   co_await sendBare(exchange, 204);
@@ -32,7 +32,7 @@ base::Task<> SnapshotCalls::forget(Exchange& exchange, RouteMatch match) {
 
 base::Task<> SnapshotCalls::archive(Exchange& exchange, RouteMatch match) {
   const std::pair<std::string, std::string> names = snapshotNamed(exchange, match);
-  co_await storage_.admit(exchange.principal, names.first);
+  if (!exchange.principal.isAdmin()) co_await storage_.admit(names.first);
   const storage::Requests::Export write = co_await storage_.openExport(
       names.first, names.second, docker::parseQuery(match.query).value("path"));
   storage::Exec::Sink sink = std::bind_front(&SnapshotCalls::sendChunk, this, std::ref(exchange));

@@ -104,8 +104,8 @@ cluster::NodeAddresses placeOf(const std::string& listen, const std::string& adv
                           " - specify one with --advertise-addr");
 }
 
-std::string dataPathAddressOf(const rapidjson::Value& request) {
-  std::string given(base::text(request, "DataPathAddr"));
+std::string dataPathAddressOf(std::string_view text) {
+  std::string given(text);
   if (given.empty()) return given;
   const Endpoint address = parseAddress(given, usualPort, "--data-path-addr");
   if (cluster::isUnspecified(address))

@@ -19,7 +19,7 @@ cluster::NodeAddresses placeOf(const std::string& listen, const std::string& adv
 // Throws ApiError, which names `flag`.
 cluster::Endpoint parseAddress(std::string text, uint16_t port, const char* flag);
 
-// Returns the IP address that DataPathAddr names, or an empty string. Throws ApiError.
-std::string dataPathAddressOf(const rapidjson::Value& request);
+// Returns the IP address that a DataPathAddr names, or an empty string. Throws ApiError.
+std::string dataPathAddressOf(std::string_view text);
 
 }  // namespace proxy

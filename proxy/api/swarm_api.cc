@@ -281,7 +281,7 @@ base::Task<SwarmApi::Reply> SwarmApi::init(Call call) {
                    "leave this swarm and join another one.");
   cluster::NodeAddresses place = placeOf(std::string(base::text(json, "ListenAddr")),
                                          std::string(base::text(json, "AdvertiseAddr")), true);
-  place.dataPath = dataPathAddressOf(json);
+  place.dataPath = dataPathAddressOf(base::text(json, "DataPathAddr"));
   std::string availability = availabilityOf(base::text(json, "Availability"));
   cluster::ClusterOptions options = clusterOptionsOf(json);
   co_await refuseSwarmEngine();
@@ -295,7 +295,7 @@ base::Task<SwarmApi::Reply> SwarmApi::join(Call call) {
   rapidjson::Document json = base::parseJson(understoodObject(call.body, docker::swarmJoinType));
   cluster::NodeAddresses place = placeOf(std::string(base::text(json, "ListenAddr")),
                                          std::string(base::text(json, "AdvertiseAddr")), false);
-  place.dataPath = dataPathAddressOf(json);
+  place.dataPath = dataPathAddressOf(base::text(json, "DataPathAddr"));
   std::string availability = availabilityOf(base::text(json, "Availability"));
   std::vector<std::string> remotes = base::texts(json, "RemoteAddrs");
   std::string token(base::text(json, "JoinToken"));

@@ -206,7 +206,8 @@ base::Task<> SystemCalls::rebalance(Exchange& exchange, RouteMatch match) {
   base::HttpReply reply;
   if (query.has("dry-run")) {
     reply.status = 200;
-    reply.body = co_await parts_.rebalancing.plan(std::move(selection));
+    const api::RebalancePlan plan = co_await parts_.rebalancing.plan(std::move(selection));
+    reply.body = base::encodeJson(plan);
   } else {
     reply = co_await parts_.rebalancing.run(std::move(selection), exchange.upstream);
   }

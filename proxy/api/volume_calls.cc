@@ -40,7 +40,7 @@ std::string withStorageStatus(const storage::Site& storage, std::string body) {
   std::optional<docker::JsonObject> volume =
       managed ? docker::JsonObject::parse(body) : std::nullopt;
   if (!volume) return body;
-  volume->set("Status", storage::shownVolume(storage, *managed));
+  volume->set("Status", base::encodeJson(storage::shownVolume(storage, *managed)));
   return volume->text() + "\n";
 }
 

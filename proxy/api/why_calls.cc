@@ -45,7 +45,7 @@ base::Task<> WhyCalls::explain(Exchange& exchange, RouteMatch match) {
     throw base::ApiError(404, "No such container or service: " + target +
                                   "; a URL must start with http:// or https://");
   }
-  const std::string body = encode(explanation);
+  const std::string body = base::encodeJson(shownExplanation(explanation)) + "\n";
   co_await sendJson(exchange, 200, parts_.local.commonHeaders(), body);
 }
 

@@ -6,7 +6,6 @@
 #include "access/allowlist/queries.h"
 #include "base/json.h"
 #include "base/offload.h"
-#include "base/scope_guard.h"
 #include "base/size.h"
 #include "base/text.h"
 #include "base/url.h"
@@ -110,13 +109,12 @@ RequestGuard::~RequestGuard() {
   members_->c.restrictions.protectedObjects = nullptr;
 }
 
-base::Task<> RequestGuard::pass(Exchange& exchange, RouteMatch match, Handle handle) {
-  const base::ScopeGuard reset([&exchange] { exchange.filterResponse = nullptr; });
+base::Task<RouteMatch> RequestGuard::admit(Exchange& exchange, RouteMatch match) {
   if (match.route().pattern == "/drover/history/events" && !exchange.principal.isAdmin())
     exchange.filterResponse =
         std::bind_front(blankedResponse, std::ref(members_->protection), exchange.principal.role,
                         GuardedRoute::Secrets::inLabels);
-  if (match.route().registered) co_return co_await handle(exchange, match);
+  if (match.route().registered) co_return match;
   if (exchange.principal.sender != catalog::Sender::node) refuseReservedTags(match);
   const GuardedRoute* route = findGuardedRoute(match.route().method, match.route().pattern);
   if (route && route->pattern == "/images/create") notePull(exchange.audited, match.query);
@@ -124,14 +122,14 @@ base::Task<> RequestGuard::pass(Exchange& exchange, RouteMatch match, Handle han
     noteName(exchange.audited, docker::parseQuery(match.query).value("name"));
   if (exchange.principal.isAdmin()) {
     if (route) co_await members_->describe(exchange, match, *route);
-    co_return co_await handle(exchange, match);
+    co_return match;
   }
   members_->checkRoute(exchange, match, route);
   match = co_await members_->admit(exchange, match, *route);
   if (route->secrets != GuardedRoute::Secrets::none)
     exchange.filterResponse = std::bind_front(blankedResponse, std::ref(members_->protection),
                                               exchange.principal.role, route->secrets);
-  co_await handle(exchange, match);
+  co_return match;
 }
 
 base::Task<> RequestGuard::Members::describe(Exchange& exchange, const RouteMatch& match,

@@ -3,7 +3,6 @@
 // Applies the allow-list and the protection check to the request of a non-admin, before any handler
 // sees it. Roles have been checked by then.
 
-#include <functional>
 #include <memory>
 
 #include "cluster/catalog/context.h"
@@ -16,19 +15,17 @@ namespace proxy {
 
 class RequestGuard {
  public:
-  // Runs the handler of the request as it now stands in the exchange.
-  using Handle = std::function<base::Task<>(Exchange& exchange, RouteMatch match)>;
-
   // All must outlive it. Without `swarmApi`, the engine would serve the routes of swarm mode.
   RequestGuard(catalog::Context& c, overlay::Module& overlay, orchestrator::Module& orchestrator,
                services::Module& services, const storage::Directory& volumes, size_t maxBody,
                bool swarmApi);
   ~RequestGuard();
 
-  // Checks the request, replaces its target and body with what was checked, and calls `handle`.
-  // Throws base::ApiError with status 403 for a refusal. It is also called for an admin while the
-  // audit log is on; it then refuses and changes nothing, and only fills in Exchange::audited.
-  base::Task<> pass(Exchange& exchange, RouteMatch match, Handle handle);
+  // Checks the request, and replaces its target and body with what was checked. It may set
+  // Exchange::filterResponse. Throws base::ApiError with status 403 for a refusal. It is also
+  // called for an admin while the audit log is on; it then refuses and changes nothing, and only
+  // fills in Exchange::audited.
+  base::Task<RouteMatch> admit(Exchange& exchange, RouteMatch match);
 
  private:
   struct Members;

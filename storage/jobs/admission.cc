@@ -6,6 +6,7 @@
 #include "storage/jobs/label_sources.h"
 #include "storage/jobs/volume_access.h"
 #include "workloads/orchestrator/model/container_labels.h"
+#include "workloads/volumes/volume_conflicts.h"
 
 namespace storage {
 

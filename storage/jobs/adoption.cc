@@ -9,6 +9,7 @@
 #include "storage/jobs/label_sources.h"
 #include "storage/jobs/per_node_volumes.h"
 #include "workloads/orchestrator/model/container_labels.h"
+#include "workloads/volumes/volume_conflicts.h"
 
 namespace storage {
 namespace {

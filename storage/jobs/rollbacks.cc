@@ -6,6 +6,7 @@
 #include "storage/jobs/home_check.h"
 #include "storage/jobs/lost_volumes.h"
 #include "storage/jobs/target_checks.h"
+#include "workloads/volumes/volume_conflicts.h"
 
 namespace storage {
 namespace {

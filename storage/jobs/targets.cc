@@ -90,11 +90,10 @@ std::string backupPathOf(const Volume& volume) {
   return "volumes/" + volume.backupId;
 }
 
-base::Task<std::string> addTarget(Site& site, std::string request) {
-  const rapidjson::Document json = base::parseJson(request);
-  Target target = requestedTarget(json);
+base::Task<api::AddedBackupTarget> addTarget(Site& site, api::NewBackupTarget request) {
+  Target target = requestedTarget(request);
   target.id = catalog::randomId();
-  target.name = base::text(json, "Name");
+  target.name = request.name;
   if (!isPlainName(target.name))
     throw base::ApiError(400, "a target's name consists of letters, digits, '_', '.' and '-'");
   idToReplace(site, target);
@@ -112,28 +111,22 @@ base::Task<std::string> addTarget(Site& site, std::string request) {
   if (!error.empty()) throw base::ApiError(400, "cannot use " + target.url + ": " + error);
   std::function<base::Task<>()> work = std::bind_front(storeTarget, std::ref(site), target);
   co_await site.context.store.withLease("backup-target", "add a backup target", std::move(work));
-  base::JsonWriter response;
-  response.object().member("Name", target.name);
-  if (isFirst) response.member("RecoveryKey", target.key);
-  co_return response.endObject().text();
+  api::AddedBackupTarget added{target.name, {}};
+  if (isFirst) added.recoveryKey = target.key;
+  co_return added;
 }
 
-base::Task<std::string> removeTarget(Site& site, std::string name) {
+base::Task<> removeTarget(Site& site, std::string name) {
   const Target target = targetNamed(site, name);
   co_await site.context.store.erase(targetKind, target.id, catalog::Wait::allNodes, name);
-  co_return std::string();
 }
 
-std::string listTargets(const Site& site) {
-  std::multimap<std::string, Target> byName;
-  for (auto& [id, each] : site.context.store.list(targetKind)) byName.emplace(each.name, each);
-  base::JsonWriter json;
-  json.list();
-  for (const auto& [name, each] : byName) {
-    json.object().member("Name", name).member("URL", each.url);
-    json.member("ReadOnly", each.isReadOnly).members("Options", each.options).endObject();
-  }
-  return json.endList().text();
+std::vector<api::BackupTarget> listTargets(const Site& site) {
+  std::vector<api::BackupTarget> all;
+  for (const auto& [id, each] : site.context.store.list(targetKind))
+    all.push_back({each.name, each.url, each.isReadOnly, each.options});
+  std::ranges::stable_sort(all, {}, &api::BackupTarget::name);
+  return all;
 }
 
 }  // namespace storage

@@ -20,8 +20,8 @@ std::string backupPathOf(const Volume& volume);
 
 // Proves the target by creating or opening its repository for the cluster's state, and stores it.
 // Returns the response to the request.
-base::Task<std::string> addTarget(Site& site, std::string request);
-base::Task<std::string> removeTarget(Site& site, std::string name);
-std::string listTargets(const Site& site);
+base::Task<api::AddedBackupTarget> addTarget(Site& site, api::NewBackupTarget request);
+base::Task<> removeTarget(Site& site, std::string name);
+std::vector<api::BackupTarget> listTargets(const Site& site);
 
 }  // namespace storage

@@ -9,6 +9,7 @@
 #include "labels/decode.h"
 #include "storage/jobs/groups.h"
 #include "workloads/orchestrator/model/container_labels.h"
+#include "workloads/volumes/volume_conflicts.h"
 
 namespace storage {
 namespace {

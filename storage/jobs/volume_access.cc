@@ -2,6 +2,7 @@
 
 #include "access/allowlist/inspections.h"
 #include "cluster/catalog/unprotected.h"
+#include "workloads/volumes/volume_conflicts.h"
 
 namespace storage {
 

@@ -146,13 +146,13 @@ std::vector<std::string> targetFlags(const Target& target) {
   return flags;
 }
 
-Target requestedTarget(const rapidjson::Value& request) {
+Target requestedTarget(const api::BackupLocation& request) {
   Target target;
-  target.url = checkedUrl(base::text(request, "URL"));
-  target.options = base::textMap(request, "Options");
+  target.url = checkedUrl(request.url);
+  target.options = request.options;
   for (const auto& [name, value] : target.options) checkOption(name, value);
-  const std::string credentials = normalizedText(base::text(request, "Credentials"));
-  target.caCertificate = normalizedText(base::text(request, "CACert"));
+  const std::string credentials = normalizedText(request.credentials);
+  target.caCertificate = normalizedText(request.caCertificate);
   if (!target.caCertificate.empty() && target.caCertificate.find("-----BEGIN") == std::string::npos)
     refuseTarget("the CA certificate is not in PEM format");
   if (!target.isSftp()) {
@@ -165,7 +165,7 @@ Target requestedTarget(const rapidjson::Value& request) {
           "--credentials-stdin");
     return target;
   }
-  target.hostKey = readHostKeys(normalizedText(base::text(request, "HostKey")));
+  target.hostKey = readHostKeys(normalizedText(request.hostKey));
   const size_t begin = credentials.find("-----BEGIN");
   if (begin == credentials.npos || credentials.find("PRIVATE KEY") == credentials.npos)
     refuseTarget("SFTP needs a private key without a passphrase; pass it with --credentials-stdin");

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "base/json.h"
+#include "clients/api/storage.h"
 #include "cluster/catalog/object_kind.h"
 
 namespace storage {
@@ -31,7 +32,7 @@ std::vector<std::string> targetFlags(const Target& target);
 
 // Reads URL, Credentials, HostKey, CACert and Options of a request. Throws base::ApiError, whose
 // message holds no credentials.
-Target requestedTarget(const rapidjson::Value& request);
+Target requestedTarget(const api::BackupLocation& request);
 
 // Finds the key in text that a user has saved or pasted. Throws base::ApiError.
 std::string recoveryKeyIn(std::string_view text);

@@ -14,19 +14,21 @@ constexpr int longestRetryFactor = 15;
 
 }  // namespace
 
-Jobs::Jobs(catalog::Context& context, Peers& peers) : peers_(peers) {
+Jobs::Jobs(catalog::Context& context, Peers& peers, catalog::ApiRoutes::Guard admitVolume)
+    : peers_(peers), admitVolume_(std::move(admitVolume)) {
   peers.handle("job", std::bind_front(&Jobs::inspectHere, this));
   peers.handle("cancel-job", std::bind_front(&Jobs::cancelHere, this));
-  context.routes.add({"GET", "/drover/jobs/{id}", "job.read",
-                      "Shows a job: `State` (`running`, `done`, `failed`, `canceled`), `Progress`, "
-                      "`Result`, `Error` and `Warnings`."},
-                     [this](const auto& request) { return forward("job", request.object); });
-  context.routes.add({"DELETE", "/drover/jobs/{id}", "job.cancel", "Cancels a job."},
-                     [this](const auto& request) { return cancel(request); });
+  context.routes.guard(catalog::Target::job, std::bind_front(&Jobs::admit, this));
+  context.routes.add(
+      {"GET", "/drover/jobs/{id}", "job.read", catalog::Target::viewed, "Shows a job."},
+      [this](const auto& request) { return inspect(request.object); });
+  context.routes.add(
+      {"DELETE", "/drover/jobs/{id}", "job.cancel", catalog::Target::job, "Cancels a job."},
+      [this](const auto& request) { return discardResult(forward("cancel-job", request.object)); });
   context.feed.onMembership({nullptr, [this] { entries_.clear(); }});
 }
 
-std::string Jobs::start(std::string kind, std::string volume, Work work) {
+api::Job Jobs::start(std::string kind, std::string volume, Work work) {
   if (entries_.size() >= maxJobs) {
     const auto oldest =
         std::ranges::find_if(entries_, [](const auto& each) { return each->state != "running"; });
@@ -55,8 +57,7 @@ base::Task<> Jobs::run(Entry& entry) {
 base::Task<std::string> Jobs::forward(std::string operation, std::string id) {
   const std::string node = id.substr(0, id.find('-'));
   if (!peers_.find(node)) throw base::ApiError(404, "no such job: " + id);
-  const std::string response = co_await peers_.call(node, operation, idRequest(id));
-  co_return operation == "job" ? response : "";
+  co_return co_await peers_.call(node, operation, idRequest(id));
 }
 
 Jobs::Entry& Jobs::find(std::string_view request) {
@@ -69,18 +70,19 @@ Jobs::Entry& Jobs::find(std::string_view request) {
 }
 
 base::Task<std::string> Jobs::inspectHere(std::string request) {
-  co_return shown(find(request));
+  co_return base::encodeJson(shown(find(request)));
 }
 
-base::Task<std::string> Jobs::cancel(const catalog::ApiRequest& request) {
-  if (!request.principal.isAdmin()) {
-    const std::string job = co_await forward("job", request.object);
-    const std::string volume(base::text(base::parseJson(job), "Volume"));
-    if (volume.empty())
-      throw base::ApiError(403, "only an admin can cancel the restore of a cluster");
-    co_await guard_(request.principal, volume);
-  }
-  co_return co_await forward("cancel-job", request.object);
+base::Task<api::Job> Jobs::inspect(std::string id) {
+  const std::string job = co_await forward("job", std::move(id));
+  co_return base::decodeJson<api::Job>(base::parseJson(job));
+}
+
+base::Task<> Jobs::admit(std::string id) {
+  const api::Job job = co_await inspect(std::move(id));
+  if (job.volume.empty())
+    throw base::ApiError(403, "only an admin can cancel the restore of a cluster");
+  co_await admitVolume_(job.volume);
 }
 
 base::Task<std::string> Jobs::cancelHere(std::string request) {
@@ -94,12 +96,15 @@ base::Task<std::string> Jobs::cancelHere(std::string request) {
   co_return "{}";
 }
 
-std::string Jobs::shown(const Entry& entry) {
-  base::JsonWriter json;
-  json.object().member("ID", entry.id).member("Kind", entry.kind).member("Volume", entry.volume);
-  json.member("State", entry.state).member("Progress", entry.job.progress);
-  json.member("Error", entry.error).member("Result", entry.job.result);
-  return json.members("Warnings", entry.job.warnings).endObject().text();
+api::Job Jobs::shown(const Entry& entry) {
+  return {.id = entry.id,
+          .kind = entry.kind,
+          .volume = entry.volume,
+          .state = entry.state,
+          .progress = entry.job.progress,
+          .error = entry.error,
+          .result = entry.job.result,
+          .warnings = entry.job.warnings};
 }
 
 void Chores::run(const std::string& key, base::Task<> task, OnEnd onEnd,

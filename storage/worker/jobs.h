@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "base/backoff.h"
+#include "clients/api/storage.h"
 #include "storage/worker/peers.h"
 #include "storage/worker/transfer.h"
 
@@ -30,15 +31,12 @@ struct Job {
 
 class Jobs {
  public:
-  Jobs(catalog::Context& context, Peers& peers);
+  // `admitVolume` throws if a non-admin may not cancel a job on that volume.
+  Jobs(catalog::Context& context, Peers& peers, catalog::ApiRoutes::Guard admitVolume);
 
-  // Returns the job in JSON. `work` is kept until its task has ended.
+  // `work` is kept until its task has ended.
   using Work = std::function<base::Task<>(Job& job)>;
-  std::string start(std::string kind, std::string volume, Work work);
-
-  // `guard` throws if the principal may not cancel a job on that volume.
-  using Guard = std::function<base::Task<>(const catalog::Principal&, std::string volume)>;
-  void guardCancels(Guard guard) { guard_ = std::move(guard); }
+  api::Job start(std::string kind, std::string volume, Work work);
 
  private:
   struct Entry {
@@ -50,14 +48,15 @@ class Jobs {
   };
   base::Task<> run(Entry& entry);
   base::Task<std::string> forward(std::string operation, std::string id);
-  base::Task<std::string> cancel(const catalog::ApiRequest& request);
+  base::Task<api::Job> inspect(std::string id);
+  base::Task<> admit(std::string id);
   base::Task<std::string> inspectHere(std::string request);
   base::Task<std::string> cancelHere(std::string request);
   Entry& find(std::string_view request);
-  static std::string shown(const Entry& entry);
+  static api::Job shown(const Entry& entry);
 
   Peers& peers_;
-  Guard guard_;
+  catalog::ApiRoutes::Guard admitVolume_;
   std::deque<std::unique_ptr<Entry>> entries_;
 };
 

@@ -11,8 +11,14 @@
 #include "storage/worker/reports.h"
 #include "storage/worker/scratch.h"
 #include "storage/worker/workers.h"
-#include "workloads/orchestrator/module.h"
-#include "workloads/services/module.h"
+#include "workloads/orchestrator/create/container_create.h"
+#include "workloads/orchestrator/failover/healing.h"
+#include "workloads/orchestrator/failover/lost_after.h"
+#include "workloads/orchestrator/failover/lost_hosts.h"
+#include "workloads/orchestrator/move/relocation.h"
+#include "workloads/services/leader/task_runner.h"
+#include "workloads/services/leader/volume_homes.h"
+#include "workloads/services/store/service_access.h"
 
 namespace storage {
 
@@ -22,8 +28,24 @@ inline constexpr const char* snapshotLock = "snapshot";
 inline constexpr const char* captureLock = "capture";
 
 struct Site {
+  // What storage uses of the orchestrator and of the services.
+  struct Orchestrator {
+    orchestrator::ContainerCreate& creation;
+    orchestrator::Relocation& relocation;
+    orchestrator::LostAfter& lostAfter;
+    orchestrator::LostHosts& lostHosts;
+    orchestrator::Healing& healing;
+  };
+  struct Services {
+    services::ServiceDirectory& directory;
+    services::ServiceAccess& access;
+    services::ServiceEvents& events;
+    services::VolumeHomes& volumeHomes;
+    services::TaskRunner& tasks;
+  };
+
   Site(catalog::Context& c, scheduler::Scheduler& placement, volumes::VolumeClaims& names,
-       orchestrator::Module& containers, services::Module& swarm, hooks::Runner& hooks,
+       const Orchestrator& containers, const Services& swarm, hooks::Runner& hooks,
        const StorageSettings& given, const orchestrator::HealingSettings& fencing,
        const std::string& stateDir, HostPrograms onHost)
       : context(c),
@@ -49,8 +71,8 @@ struct Site {
   catalog::Context& context;
   scheduler::Scheduler& scheduler;
   volumes::VolumeClaims& claims;
-  orchestrator::Module& orchestrator;
-  services::Module& services;
+  const Orchestrator orchestrator;
+  const Services services;
   const StorageSettings settings;
   const orchestrator::HealingSettings healing;
   const HostPrograms programs;

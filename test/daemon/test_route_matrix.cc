@@ -9,6 +9,7 @@
 
 #include "access/auth/model/roles.h"
 #include "base/digest.h"
+#include "base/text.h"
 #include "base/wall_clock.h"
 #include "test/cluster_checks.h"
 #include "test/golden.h"
@@ -68,11 +69,9 @@ class MatrixClient {
     subject_ = kind == Kind::unixAccount ? std::string("unix:") + ::getpwuid(::getuid())->pw_name
                                          : "user:anna";
     if (kind == Kind::certificate) {
-      base::JsonWriter json;
       const std::string request = cluster::makeRequest(key, host_.agent().self(), "any");
-      site_.writeCertificate(json.object(), user, *site_.directory().environment("default"),
-                             request, expires);
-      options.certificate = base::text(base::parseJson(json.endObject().text()), "Certificate");
+      const auth::Environment& environment = *site_.directory().environment("default");
+      options.certificate = site_.signCertificate(user, environment, request, expires).certificate;
       options.key = key.reveal();
     } else if (kind == Kind::session) {
       catalog::ApiExtras response;
@@ -174,6 +173,25 @@ Test(route_matrix, every_route_has_a_permission) {
   std::string all;
   for (const std::string& line : lines) all += line;
   expectGolden("route_permissions", all);
+}
+
+Test(route_matrix, the_openapi_document_has_every_route_of_drover_with_its_action) {
+  Hosts hosts(1);
+  const rapidjson::Document document = base::parseJson(hosts.one().get("/drover/openapi.json"));
+  size_t routes = 0, described = 0;
+  for (const proxy::Route& route : hosts.one().droverd->handlers.api.routes()) {
+    std::string path(route.pattern);
+    const bool isOurs = path.starts_with("/drover/") || path.ends_with("/clone");
+    if (!isOurs || path.starts_with("/drover/v1/")) continue;
+    if (const size_t dots = path.find("...}"); dots != path.npos) path.erase(dots, 3);
+    const rapidjson::Value& operation = base::child(base::child(document["paths"], path.c_str()),
+                                                    base::lowered(route.method).c_str());
+    cr_expect(base::text(operation, "x-action") == route.action,
+              "describe %s %s in proxy/api/api_description.cc", route.method.data(), path.c_str());
+    routes++;
+  }
+  for (const auto& each : document["paths"].GetObject()) described += each.value.MemberCount();
+  cr_expect_eq(described, routes, "the document has %zu of %zu routes", described, routes);
 }
 
 Test(route_matrix, holds_for_certificates) {

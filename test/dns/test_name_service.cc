@@ -120,7 +120,7 @@ Test(name_service, says_why) {
   Service names;
   names.run('a', "old", "{" + NameHouse::on("app", "10.1.0.4") + "}",
             R"({"Aliases":{"app":["web"]}})", "exited");
-  std::string told = names.service.explain("api", "web").value_or("");
+  std::string told = base::encodeJson(names.service.explain("api", "web"));
   cr_expect_neq(told.find(R"("Networks":["app"])"), told.npos, "%s", told.c_str());
   cr_expect_neq(told.find(R"("Answered":true,"Reason":"")"), told.npos);
   cr_expect_neq(told.find(R"("Answered":false,"Reason":"it is not running")"), told.npos);

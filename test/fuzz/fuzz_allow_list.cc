@@ -5,6 +5,7 @@
 #include <string_view>
 
 #include "access/allowlist/blanking.h"
+#include "access/allowlist/exceptions.h"
 #include "access/allowlist/inspections.h"
 #include "access/allowlist/queries.h"
 #include "access/allowlist/requests.h"

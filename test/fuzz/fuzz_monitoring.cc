@@ -38,9 +38,9 @@ void asPart(const std::string& text) {
   const auto query = monitoring::parseHistoryQuery(docker::parseQuery("since=1m"), now);
   monitoring::Chart chart(query);
   chart.add({}, now - 60, now, monitoring::decodeBucket(text));
-  requireObject(monitoring::mergeCharts(query, {text, chart.encodePart()}, {}));
-  requireObject(monitoring::mergeStats({text}, {}));
-  requireObject(monitoring::mergeEvents({text}, 2, {}));
+  requireObject(base::encodeJson(monitoring::mergeCharts(query, {text, chart.encodePart()})));
+  requireObject(base::encodeJson(monitoring::mergeStats({text}, {})));
+  requireObject(base::encodeJson(monitoring::mergeEvents({text}, 2)));
 }
 
 void asLocalData(const std::string& text) {

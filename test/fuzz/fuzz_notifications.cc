@@ -1,6 +1,7 @@
 // Any bytes as a notification target, or as the text of an event that is mailed.
 
 #include "test/fuzz/feed.h"
+#include "test/workloads/hooks/requested_target.h"
 #include "workloads/hooks/mail.h"
 #include "workloads/hooks/target.h"
 
@@ -26,7 +27,7 @@ void checkMail(const hooks::Hook& hook, const std::string& text) {
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   const std::string text(reinterpret_cast<const char*>(data), size);
   checkMail(hooks::parseHook("url=smtp://host,from=a@b,to=c@d").value(), text);
-  const base::Result<hooks::Target> target = hooks::parseTarget(text);
+  const base::Result<hooks::Target> target = requestedTarget(text);
   if (!target.ok()) return 0;
   fuzz::require(hooks::decodeTarget(encodeTarget(target.value())) == target.value());
   if (hooks::isMailUrl(target.value().url)) checkMail(hookOf(target.value()), "text");

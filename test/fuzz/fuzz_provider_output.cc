@@ -10,9 +10,8 @@
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   const std::string text(reinterpret_cast<const char*>(data), size);
   if (const auto description = providers::decodeDescription("p", base::parseJson(text))) {
-    base::JsonWriter json;
-    providers::writeDescription(json, *description);
-    fuzz::require(providers::decodeDescription("p", base::parseJson(json.text())).has_value());
+    const std::string shown = base::encodeJson(providers::shownProvider(*description));
+    fuzz::require(providers::decodeDescription("p", base::parseJson(shown)).has_value());
   }
   const std::string error = providers::errorOf({1, "", text}, {"TOKEN=hunter2hunter2\n", text});
   fuzz::require(!error.empty() && error.size() <= 500 && base::isText(error));

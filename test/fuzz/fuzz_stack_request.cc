@@ -16,7 +16,8 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
     const docker::Files files{{"a/compose.yaml", text}, {"a/.env", "UP=../..\nROOT=/\n"}};
     const docker::ProjectSearch search = docker::searchFiles(files, {.directory = "a"});
     for (const std::string& each : search.paths()) requireInside(each);
-    const apps::DeployRequest request = apps::readDeployRequest({{}, "st", {}, text});
+    const apps::DeployRequest request =
+        apps::readDeployRequest({{}, "st", {}, ""}, base::decodeRequest<api::Deploy>(text));
     for (const auto& each : request.source.files) requireInside(each.first);
     if (request.git) fuzz::require(!request.git->remote.url.starts_with('-'));
   } catch (const base::ApiError& error) {

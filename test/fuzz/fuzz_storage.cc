@@ -3,7 +3,6 @@
 #include <string>
 
 #include "base/api_error.h"
-#include "base/request_members.h"
 #include "docker/pause_masks.h"
 #include "storage/model/drill.h"
 #include "storage/model/pause_record.h"
@@ -27,7 +26,8 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
     fuzz::require(refused.status() == 400);
   }
   try {
-    const storage::Target target = storage::requestedTarget(base::parseJson(text));
+    const storage::Target target =
+        storage::requestedTarget(base::decodeJson<api::BackupLocation>(base::parseJson(text)));
     fuzz::require(target.url.find('\0') == std::string::npos && target.url.front() != '-');
   } catch (const base::ApiError& refused) {
     fuzz::require(refused.status() == 400);
@@ -42,13 +42,6 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   fuzz::require(storage::ExecOutput().push(text).size() <= size);
   storage::drillContainerBody(base::parseJson(text), {{"data", "scratch"}});
   storage::healthCommandOf(base::parseJson(text));
-  try {
-    const std::string canonical =
-        base::canonicalRequest(text, "Name:text Add:map Remove:list Only:flag At");
-    fuzz::require(base::parseJson(canonical).IsObject() == base::parseJson(text).IsObject());
-  } catch (const base::ApiError& refused) {
-    fuzz::require(refused.status() == 400);
-  }
   storage::coversTime(storage::withPauseStart(text, 1), 2);
   docker::maskedList(text, {{"a", {true, "healthy"}}});
   docker::maskedInspection(text, true);

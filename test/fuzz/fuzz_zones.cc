@@ -12,7 +12,7 @@ namespace {
 
 void parseOne(char kind, std::string_view text) {
   zones::Zone zone;
-  if (kind == 's') zones::readSpec(text, zone);
+  if (kind == 's') zones::changeZone(base::decodeRequest<api::ZoneSpec>(text), zone);
   if (kind == 'k') zones::parseTsigKey(text);
   if (kind == 't')
     labels::dnsRequestOf({{std::string(labels::rancherDnsTemplateLabel), std::string(text)}}, "a");

@@ -18,9 +18,7 @@ using namespace storage;
 
 Target targetOf(const std::string& url, const std::string& credentials,
                 const std::string& hostKey = "") {
-  base::JsonWriter json;
-  json.object().member("URL", url).member("Credentials", credentials).member("HostKey", hostKey);
-  return requestedTarget(base::parseJson(json.endObject().text()));
+  return requestedTarget({url, credentials, hostKey, "", {}});
 }
 
 std::string streamFrame(char stream, const std::string& bytes) {

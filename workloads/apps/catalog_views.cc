@@ -1,43 +1,34 @@
 #include "workloads/apps/catalog_views.h"
 
 #include <algorithm>
-#include <cctype>
 #include <utility>
 
 #include "base/api_error.h"
 #include "base/base64.h"
 #include "base/json.h"
 #include "base/rfc3339.h"
+#include "base/text.h"
 #include "workloads/apps/templates/catalog.h"
 
 namespace apps {
 namespace {
 
-void writeCatalogMembers(base::JsonWriter& json, const CatalogObject& source) {
-  json.member("Name", source.name).member("Builtin", source.isBuiltin());
-  writeGitRemote(json, source.remote);
-  json.member("Commit", source.commit).member("Error", source.error);
-  json.member("RefreshedAt",
-              source.isBuiltin() ? "" : base::rfc3339(std::chrono::seconds(source.refreshedAt)));
-}
-
-void writeTemplateMembers(base::JsonWriter& json, const std::string& catalog,
-                          const CatalogPack::Summary& summary) {
-  json.member("Catalog", catalog).member("Name", summary.name).member("Title", summary.title);
-  json.member("Description", summary.description).member("Category", summary.category);
-  json.member("Version", summary.version).member("Format", summary.format);
-  json.member("HasIcon", summary.icon.size > 0).member("Error", summary.error);
-}
-
-std::string foldedForSearch(std::string text) {
-  for (char& each : text) each = static_cast<char>(std::tolower(static_cast<unsigned char>(each)));
-  return text;
+api::TemplateSummary shownSummary(const std::string& catalog, const CatalogPack::Summary& summary) {
+  return {.catalog = catalog,
+          .name = summary.name,
+          .title = summary.title,
+          .description = summary.description,
+          .category = summary.category,
+          .version = summary.version,
+          .format = summary.format,
+          .hasIcon = summary.icon.size > 0,
+          .error = summary.error};
 }
 
 bool matchesTemplateSearch(const CatalogPack::Summary& summary, std::string_view words) {
   if (words.empty()) return true;
-  const std::string text = foldedForSearch(summary.name + " " + summary.title + " " +
-                                           summary.category + " " + summary.description);
+  const std::string text = base::lowered(summary.name + " " + summary.title + " " +
+                                         summary.category + " " + summary.description);
   while (!words.empty()) {
     const std::string_view word = words.substr(0, words.find(' '));
     if (text.find(word) == text.npos) return false;
@@ -46,12 +37,9 @@ bool matchesTemplateSearch(const CatalogPack::Summary& summary, std::string_view
   return true;
 }
 
-docker::Files readFilesToLint(std::string_view body) {
-  const rapidjson::Document json = base::parseJson(body);
-  if (!base::child(json, "Files").IsObject())
-    throw base::ApiError(400, "the body must be a JSON object with Files");
-  docker::Files sent = base::textMap(json, "Files"), files;
-  for (const auto& [path, text] : base::textMap(json, "BinaryFiles")) {
+docker::Files readFilesToLint(const api::CatalogFiles& given) {
+  docker::Files sent = given.files.value_or(docker::Files()), files;
+  for (const auto& [path, text] : given.binaryFiles) {
     std::optional<std::string> content = base::fromBase64(text);
     if (!content) throw base::ApiError(400, "the values of BinaryFiles must be base64");
     sent[path] = std::move(*content);
@@ -87,74 +75,54 @@ const CatalogPack::Version& NamedPack::version(const std::string& name,
                        "template " + catalog + "/" + name + " has no version " + version + known);
 }
 
-std::string catalogListJson(const std::vector<CatalogObject>& catalogs) {
-  base::JsonWriter json;
-  json.list();
-  for (const CatalogObject& each : catalogs) {
-    writeCatalogMembers(json.object(), each);
-    json.endObject();
-  }
-  return json.endList().text();
+api::Catalog shownCatalog(const CatalogObject& source, const CatalogPack* pack) {
+  api::Catalog shown;
+  static_cast<api::GitRemote&>(shown) = shownRemote(source.remote, source.commit, source.error);
+  shown.name = source.name;
+  shown.isBuiltIn = source.isBuiltin();
+  if (!source.isBuiltin())
+    shown.refreshedAt = base::rfc3339(std::chrono::seconds(source.refreshedAt));
+  if (!pack) return shown;
+  shown.templates = pack->templates().size();
+  shown.broken = std::ranges::count_if(pack->templates(),
+                                       [](const auto& each) { return !each.error.empty(); });
+  return shown;
 }
 
-std::string catalogJson(const CatalogObject& source, const CatalogPack& pack) {
-  size_t broken = 0;
-  for (const CatalogPack::Summary& each : pack.templates()) broken += !each.error.empty();
-  base::JsonWriter json;
-  writeCatalogMembers(json.object(), source);
-  json.member("Templates", pack.templates().size()).member("Broken", broken);
-  return json.endObject().text();
-}
-
-std::string templateListJson(const std::vector<NamedPack>& packs, std::string_view search,
-                             const std::vector<std::string>& warnings) {
-  const std::string words = foldedForSearch(std::string(search));
-  base::JsonWriter json;
-  json.object().list("Templates");
+api::TemplateList findTemplates(const std::vector<NamedPack>& packs, std::string_view search,
+                                const std::vector<std::string>& warnings) {
+  const std::string words = base::lowered(search);
+  api::TemplateList list{{}, warnings};
   for (const NamedPack& source : packs) {
     for (const CatalogPack::Summary& each : source.pack->templates()) {
-      if (!matchesTemplateSearch(each, words)) continue;
-      writeTemplateMembers(json.object(), source.catalog, each);
-      json.endObject();
+      if (matchesTemplateSearch(each, words))
+        list.templates.push_back(shownSummary(source.catalog, each));
     }
   }
-  return json.endList().members("Warnings", warnings).endObject().text();
+  return list;
 }
 
-std::string templateJson(const NamedPack& source, const std::string& name,
-                         const std::string& version) {
-  CatalogPack::Summary summary = source.summary(name);
+api::Template shownTemplate(const NamedPack& source, const std::string& name,
+                            const std::string& version) {
+  const CatalogPack::Summary& summary = source.summary(name);
   const CatalogPack::Details details = source.pack->details(summary);
-  std::string upgradeFrom, questions = "[]";
-  if (!details.versions.empty()) {
-    const CatalogPack::Version& chosen = source.version(name, details, version);
-    summary.version = chosen.name;
-    summary.format = chosen.format;
-    summary.error = chosen.error;
-    upgradeFrom = chosen.upgradeFrom;
-    questions = chosen.questions;
-  }
-  base::JsonWriter json;
-  writeTemplateMembers(json.object(), source.catalog, summary);
-  json.member("Readme", details.readme).list("Versions");
-  for (const CatalogPack::Version& each : details.versions) json.value(each.name);
-  json.endList().member("UpgradeFrom", upgradeFrom).raw("Questions", questions);
-  return json.endObject().text();
+  api::Template shown{shownSummary(source.catalog, summary), details.readme, "", {}, {}};
+  for (const CatalogPack::Version& each : details.versions) shown.versions.push_back(each.name);
+  if (details.versions.empty()) return shown;
+  const CatalogPack::Version& chosen = source.version(name, details, version);
+  shown.version = chosen.name;
+  shown.format = chosen.format;
+  shown.error = chosen.error;
+  shown.upgradeFrom = chosen.upgradeFrom;
+  shown.questions = base::decodeJson<std::vector<api::Question>>(base::parseJson(chosen.questions));
+  return shown;
 }
 
-std::string templateIconJson(const NamedPack& source, const std::string& name) {
-  base::JsonWriter json;
-  return json.object().member("Icon", source.pack->icon(source.summary(name))).endObject().text();
-}
-
-std::string catalogLintJson(std::string_view body) {
-  base::JsonWriter json;
-  json.object().list("Templates");
-  for (const templates::LintResult& each : templates::lintCatalog(readFilesToLint(body))) {
-    json.object().member("Name", each.name).member("Version", each.version);
-    json.member("Error", each.error).endObject();
-  }
-  return json.endList().endObject().text();
+api::LintReport lintCatalog(const api::CatalogFiles& given, std::vector<std::string> warnings) {
+  api::LintReport report{{}, std::move(warnings)};
+  for (const templates::LintResult& each : templates::lintCatalog(readFilesToLint(given)))
+    report.templates.push_back({each.name, each.version, each.error});
+  return report;
 }
 
 }  // namespace apps

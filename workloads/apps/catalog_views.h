@@ -22,18 +22,15 @@ struct NamedPack {
                                       const std::string& version) const;
 };
 
-std::string catalogListJson(const std::vector<CatalogObject>& catalogs);
-// Includes the numbers of templates and of broken ones.
-std::string catalogJson(const CatalogObject& source, const CatalogPack& pack);
+// With `pack`, it includes the numbers of templates and of broken ones.
+api::Catalog shownCatalog(const CatalogObject& source, const CatalogPack* pack);
 
 // Lists the templates whose texts contain every word of `search`, in any case.
-std::string templateListJson(const std::vector<NamedPack>& packs, std::string_view search,
-                             const std::vector<std::string>& warnings);
-std::string templateJson(const NamedPack& source, const std::string& name,
-                         const std::string& version);
-std::string templateIconJson(const NamedPack& source, const std::string& name);
+api::TemplateList findTemplates(const std::vector<NamedPack>& packs, std::string_view search,
+                                const std::vector<std::string>& warnings);
+api::Template shownTemplate(const NamedPack& source, const std::string& name,
+                            const std::string& version);
 
-// Checks the catalog in the body of a request.
-std::string catalogLintJson(std::string_view body);
+api::LintReport lintCatalog(const api::CatalogFiles& given, std::vector<std::string> warnings);
 
 }  // namespace apps

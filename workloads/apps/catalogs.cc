@@ -67,23 +67,34 @@ Catalogs::Catalogs(catalog::Context& context, Git& git, const std::string& state
 
 void Catalogs::addRoutes(catalog::ApiRoutes& routes) {
   using Request = const catalog::ApiRequest&;
-  routes.add({"GET", "/drover/catalogs", "catalog.read", "Lists the catalogs."},
-             [this](Request) { return catalogListJson(all()); });
-  routes.add({"POST", "/drover/catalogs", "catalog.create",
-              "Adds a catalog from Git. Body: `Name`, `URL`, `Ref`, `Dir`, `Secret`, `CA`.",
-              maxCatalogRequest, 201},
-             [this](Request request) { return add(request); });
-  routes.declareMembers("Name:text URL:text Ref:text Dir:text Secret:text CA:text HostKey:text");
-  routes.add({"POST", "/drover/catalogs/lint", "catalog.lint",
-              "Checks every version in a catalog. Body: `Files`, and `BinaryFiles` in base64.",
-              maxLintRequest},
-             [this](Request request) {
-               return base::offload(loop_, [body = request.body] { return catalogLintJson(body); });
-             });
-  routes.add({"POST", "/drover/catalogs/{name}/refresh", "catalog.update",
+  routes.add(
+      {"GET", "/drover/catalogs", "catalog.read", catalog::Target::none, "Lists the catalogs."},
+      [this](Request) {
+        std::vector<api::Catalog> shown;
+        for (const CatalogObject& each : all()) shown.push_back(shownCatalog(each, nullptr));
+        return shown;
+      });
+  routes.add<api::NewCatalog>({"POST", "/drover/catalogs", "catalog.create", catalog::Target::none,
+                               "Adds a catalog from Git.", maxCatalogRequest, 201},
+                              std::bind_front(&Catalogs::add, this));
+  routes.add<api::CatalogFiles>({"POST",
+                                 "/drover/catalogs/lint",
+                                 "catalog.lint",
+                                 catalog::Target::none,
+                                 "Checks every version in a catalog.",
+                                 maxLintRequest,
+                                 200,
+                                 {},
+                                 true,
+                                 catalog::UnknownMembers::reported},
+                                [this](Request request, const auto& body) {
+                                  return base::offload(
+                                      loop_, std::bind_front(lintCatalog, body, request.warnings));
+                                });
+  routes.add({"POST", "/drover/catalogs/{name}/refresh", "catalog.update", catalog::Target::none,
               "Updates a catalog to the latest commit of its ref."},
              [this](Request request) { return refreshNamed(request.object); });
-  routes.add({"DELETE", "/drover/catalogs/{name}", "catalog.remove",
+  routes.add({"DELETE", "/drover/catalogs/{name}", "catalog.remove", catalog::Target::none,
               "Removes a catalog. Installed applications stay.", 0, 204},
              [this](Request request) {
                if (!request.principal.isAdmin() && named(request.object).remote.hasAdminsSecret())
@@ -92,13 +103,13 @@ void Catalogs::addRoutes(catalog::ApiRoutes& routes) {
                                           " has an admin's secret, so only an admin can remove it");
                return remove(request.object);
              });
-  routes.add({"GET", "/drover/templates", "catalog.read",
-              "Lists the templates. Parameters: `search`, `catalog`."},
+  routes.add({"GET", "/drover/templates?search&catalog", "catalog.read", catalog::Target::none,
+              "Lists the templates."},
              [this](Request request) { return listTemplates(request); });
-  routes.add({"GET", "/drover/templates/{name...}", "catalog.read",
-              "Shows the template `CATALOG/TEMPLATE` with its questions. Parameter: `version`."},
+  routes.add({"GET", "/drover/templates/{name...}?version", "catalog.read", catalog::Target::none,
+              "Shows the template `CATALOG/TEMPLATE` with its questions."},
              [this](Request request) { return showTemplate(request); });
-  routes.add({"GET", "/drover/icons/{name...}", "catalog.read",
+  routes.add({"GET", "/drover/icons/{name...}", "catalog.read", catalog::Target::none,
               "Returns the icon of the template `CATALOG/TEMPLATE` as a `data:` URL."},
              [this](Request request) { return showIcon(request); });
 }
@@ -140,11 +151,11 @@ base::Task<CatalogPack::Shared> Catalogs::packOf(CatalogObject source) {
   return cache_.load(std::move(source), loop_.now() + catalogFetchWait);
 }
 
-base::Task<std::string> Catalogs::add(const catalog::ApiRequest& request) {
-  const rapidjson::Document json = base::parseJson(request.body);
-  CatalogObject added{catalog::randomId(), std::string(base::text(json, "Name"))};
+base::Task<api::Catalog> Catalogs::add(const catalog::ApiRequest& request,
+                                       const api::NewCatalog& body) {
+  CatalogObject added{catalog::randomId(), body.name};
   checkNew(added.name);
-  added.remote = readGitRemote(json);
+  added.remote = readGitRemote(body);
   added.remote.secret = git_.nameOfSecret(added.remote.secret);
   added.remote.isRestricted = !request.principal.isAdmin();
   const CatalogPack::Shared pack = co_await advance(added);
@@ -153,7 +164,7 @@ base::Task<std::string> Catalogs::add(const catalog::ApiRequest& request) {
   std::string lease = "catalog-names", action = "add catalog " + added.name;
   co_await store_.withLease(std::move(lease), std::move(action), std::move(work));
   log_.info("catalog added", {{"catalog", added.name}, {"commit", added.commit}});
-  co_return catalogJson(added, *pack);
+  co_return shownCatalog(added, pack.get());
 }
 
 void Catalogs::checkNew(const std::string& name) const {
@@ -182,7 +193,7 @@ base::Task<> Catalogs::remove(std::string name) {
   log_.info("catalog removed", {{"catalog", name}});
 }
 
-base::Task<std::string> Catalogs::refreshNamed(std::string name) {
+base::Task<api::Catalog> Catalogs::refreshNamed(std::string name) {
   CatalogObject source = named(name);
   if (!source.isBuiltin()) {
     const base::Status refreshed = co_await refresh(source);
@@ -190,7 +201,7 @@ base::Task<std::string> Catalogs::refreshNamed(std::string name) {
     source = named(name);
   }
   const CatalogPack::Shared pack = co_await packOf(source);
-  co_return catalogJson(source, *pack);
+  co_return shownCatalog(source, pack.get());
 }
 
 // Moves `source` to the commit that its ref names now, and reads that commit.
@@ -247,7 +258,8 @@ base::Task<> Catalogs::refreshDue() {
   }
 }
 
-base::Task<std::string> Catalogs::listTemplates(const catalog::ApiRequest& request) {
+base::Task<base::Encoded<api::TemplateList>> Catalogs::listTemplates(
+    const catalog::ApiRequest& request) {
   const std::string only = request.query.value("catalog"), search = request.query.value("search");
   if (search.size() > maxCatalogSearchBytes)
     throw base::ApiError(400, "search must be at most 256 characters long");
@@ -265,24 +277,31 @@ base::Task<std::string> Catalogs::listTemplates(const catalog::ApiRequest& reque
       warnings.emplace_back(error.what());
     }
   }
-  std::function<std::string()> work = [=] { return templateListJson(packs, search, warnings); };
+  std::function<base::Encoded<api::TemplateList>()> work = [=] {
+    return base::Encoded<api::TemplateList>{
+        base::encodeJson(findTemplates(packs, search, warnings))};
+  };
   co_return co_await base::offload(loop_, std::move(work));
 }
 
-base::Task<std::string> Catalogs::showTemplate(const catalog::ApiRequest& request) {
+base::Task<api::Template> Catalogs::showTemplate(const catalog::ApiRequest& request) {
   const std::pair<std::string, std::string> names = splitTemplateName(request.object);
   CatalogPack::Shared pack = co_await packOf(named(names.first));
   const NamedPack source{names.first, std::move(pack)};
   const std::string version = request.query.value("version");
-  std::function<std::string()> work = [=] { return templateJson(source, names.second, version); };
+  std::function<api::Template()> work = [=] {
+    return shownTemplate(source, names.second, version);
+  };
   co_return co_await base::offload(loop_, std::move(work));
 }
 
-base::Task<std::string> Catalogs::showIcon(const catalog::ApiRequest& request) {
+base::Task<api::TemplateIcon> Catalogs::showIcon(const catalog::ApiRequest& request) {
   const std::pair<std::string, std::string> names = splitTemplateName(request.object);
   CatalogPack::Shared pack = co_await packOf(named(names.first));
   const NamedPack source{names.first, std::move(pack)};
-  std::function<std::string()> work = [=] { return templateIconJson(source, names.second); };
+  std::function<api::TemplateIcon()> work = [=] {
+    return api::TemplateIcon{source.pack->icon(source.summary(names.second))};
+  };
   co_return co_await base::offload(loop_, std::move(work));
 }
 

@@ -39,18 +39,18 @@ class Catalogs {
   CatalogObject named(const std::string& name) const;
   base::Task<CatalogPack::Shared> packOf(CatalogObject source);
 
-  base::Task<std::string> add(const catalog::ApiRequest& request);
+  base::Task<api::Catalog> add(const catalog::ApiRequest& request, const api::NewCatalog& body);
   void checkNew(const std::string& name) const;
   base::Task<> create(const CatalogObject& added);
   base::Task<> remove(std::string name);
-  base::Task<std::string> refreshNamed(std::string name);
+  base::Task<api::Catalog> refreshNamed(std::string name);
   base::Task<CatalogPack::Shared> advance(CatalogObject& source);
   base::Task<base::Status> refresh(CatalogObject source);
   base::Task<> refreshDue();
 
-  base::Task<std::string> listTemplates(const catalog::ApiRequest& request);
-  base::Task<std::string> showTemplate(const catalog::ApiRequest& request);
-  base::Task<std::string> showIcon(const catalog::ApiRequest& request);
+  base::Task<base::Encoded<api::TemplateList>> listTemplates(const catalog::ApiRequest& request);
+  base::Task<api::Template> showTemplate(const catalog::ApiRequest& request);
+  base::Task<api::TemplateIcon> showIcon(const catalog::ApiRequest& request);
 
   base::Loop& loop_;
   base::Log& log_;

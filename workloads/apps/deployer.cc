@@ -15,21 +15,14 @@ constexpr std::chrono::minutes orphansStayFor(10);
 
 }  // namespace
 
-void reportFailure(Site site, hooks::Module& hooks, const std::string& stack,
-                   const std::string& error) {
-  site.context.log.warn("failed to deploy a stack", {{"stack", stack}, {"reason", error}});
-  hooks.runner.tell(
-      hooks.watch.made("deploy-failed", "stack " + stack + " could not be deployed: " + error));
-}
-
 Deployer::Deployer(Site site, Stacks& stacks, PortProbes& portProbes, StackEdits& edits,
-                   MountDelivery& delivery, hooks::Module& hooks)
+                   MountDelivery& delivery, ReportFailure reportFailure)
     : site_(site),
       stacks_(stacks),
       portProbes_(portProbes),
       edits_(edits),
       delivery_(delivery),
-      hooks_(hooks),
+      reportFailure_(std::move(reportFailure)),
       controller_(
           site.context, {.name = "stacks", .runsOn = catalog::RunsOn::leader},
           [this] { reconcile(); }, [this] { lastReady_.clear(); }),
@@ -226,7 +219,7 @@ base::Task<> Deployer::finish(const Stack& stack, std::string error) {
     return true;
   };
   co_await stacks_.update(stack.id, change);
-  if (isStored && !error.empty()) reportFailure(site_, hooks_, stack.name, error);
+  if (isStored && !error.empty()) reportFailure_(stack.name, error);
   if (isStored && error.empty())
     site_.context.log.info("stack deployed",
                            {{"stack", stack.name}, {"revision", revision.number}});

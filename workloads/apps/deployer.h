@@ -9,7 +9,6 @@
 
 #include "workloads/apps/mount_delivery.h"
 #include "workloads/apps/stack_edits.h"
-#include "workloads/hooks/module.h"
 
 namespace apps {
 
@@ -17,7 +16,7 @@ class Deployer {
  public:
   // All must outlive it.
   Deployer(Site site, Stacks& stacks, PortProbes& portProbes, StackEdits& edits,
-           MountDelivery& delivery, hooks::Module& hooks);
+           MountDelivery& delivery, ReportFailure reportFailure);
 
  private:
   // What the leader does next for a revision. With neither member set, it applies the revision.
@@ -40,15 +39,11 @@ class Deployer {
   PortProbes& portProbes_;
   StackEdits& edits_;
   MountDelivery& delivery_;
-  hooks::Module& hooks_;
+  const ReportFailure reportFailure_;
   std::set<std::string> busy_;                           // names of stacks
   std::map<std::string, base::Time> orphans_;            // content of no revision, and since when
   std::map<std::string, Stacks::ReadyTimes> lastReady_;  // by stack, while it converges
   catalog::Controller controller_, collector_;
 };
-
-// Logs a failure, and sends it to the notification targets.
-void reportFailure(Site site, hooks::Module& hooks, const std::string& stack,
-                   const std::string& error);
 
 }  // namespace apps

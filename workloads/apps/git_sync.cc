@@ -5,7 +5,6 @@
 #include <algorithm>
 
 #include "base/fault.h"
-#include "workloads/apps/deployer.h"
 #include "workloads/apps/model/stopping.h"
 
 namespace apps {
@@ -21,13 +20,13 @@ std::string withoutVariableName(std::string warning) {
 }  // namespace
 
 GitSync::GitSync(Site site, Stacks& stacks, Git& git, Planner& planner, const StackAccess& access,
-                 hooks::Module& hooks)
+                 ReportFailure reportFailure)
     : site_(site),
       stacks_(stacks),
       git_(git),
       planner_(planner),
       access_(access),
-      hooks_(hooks),
+      reportFailure_(std::move(reportFailure)),
       controller_(site.context, {.name = "git", .runsOn = catalog::RunsOn::leader},
                   [this] { poll(); }),
       tasks_(base::tellFaults(site.context.log, "Git syncs")) {
@@ -94,8 +93,8 @@ base::Task<> GitSync::syncNewCommit(std::string name) {
     const Git::Head head = co_await git_.resolve(stack.git->remote);
     if (head.commit != commit) {
       request.git->commit = head.commit;
-      const std::string plan = co_await planner_.deploy(request);
-      for (const std::string& each : base::texts(base::parseJson(plan), "Warnings"))
+      const api::Plan plan = co_await planner_.deploy(request);
+      for (const std::string& each : plan.warnings)
         site_.context.log.warn(
             "a commit was deployed with a warning",
             {{"stack", name}, {"commit", head.commit}, {"warning", withoutVariableName(each)}});
@@ -126,10 +125,10 @@ base::Task<> GitSync::recordResult(Stack stack, std::string commit, std::string 
     return isNews;
   };
   co_await stacks_.update(stack.id, change);
-  if (isNews && !error.empty()) reportFailure(site_, hooks_, stack.name, error);
+  if (isNews && !error.empty()) reportFailure_(stack.name, error);
 }
 
-base::Task<std::string> GitSync::sync(DeployRequest request) {
+base::Task<api::Plan> GitSync::sync(DeployRequest request) {
   requireLink(request.stack);
   if (request.origin) throw base::ApiError(400, "a sync cannot name a template");
   request.git = stacks_.get(request.stack).git;

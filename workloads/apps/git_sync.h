@@ -7,7 +7,6 @@
 #include <string>
 
 #include "workloads/apps/planner.h"
-#include "workloads/hooks/module.h"
 
 namespace apps {
 
@@ -15,10 +14,10 @@ class GitSync : public services::GitStacks {
  public:
   // All must outlive it.
   GitSync(Site site, Stacks& stacks, Git& git, Planner& planner, const StackAccess& access,
-          hooks::Module& hooks);
+          ReportFailure reportFailure);
 
   // Deploys the commit that the ref names now. Returns the plan, and throws base::ApiError.
-  base::Task<std::string> sync(DeployRequest request);
+  base::Task<api::Plan> sync(DeployRequest request);
 
   void requireLink(const std::string& stack) const override;
   base::Task<> requireUnprotected(std::string stack) const override {
@@ -37,7 +36,7 @@ class GitSync : public services::GitStacks {
   Git& git_;
   Planner& planner_;
   const StackAccess& access_;
-  hooks::Module& hooks_;
+  const ReportFailure reportFailure_;
   std::map<std::string, base::Time> polledAt_;  // by stack
   std::map<std::string, bool> syncing_;         // stacks, and whether to look once more
   catalog::Controller controller_;

@@ -8,6 +8,8 @@
 #include "workloads/apps/git_sync.h"
 #include "workloads/apps/settings.h"
 #include "workloads/apps/stack_routes.h"
+#include "workloads/hooks/module.h"
+#include "workloads/services/module.h"
 
 namespace apps {
 

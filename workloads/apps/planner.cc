@@ -236,7 +236,7 @@ base::Task<> Planner::store(const DeployRequest& request, Draft& draft) {
   if (isNeeded) draft.plan.revision = draft.plan.version + 1;
 }
 
-base::Task<std::string> Planner::deploy(DeployRequest request) {
+base::Task<api::Plan> Planner::deploy(DeployRequest request) {
   if (request.isRestricted && !base::hasLandlock())
     throw base::ApiError(
         403,
@@ -253,10 +253,10 @@ base::Task<std::string> Planner::deploy(DeployRequest request) {
   } catch (const base::ApiError& error) {
     throw base::ApiError(error.status(), draft.redaction.apply(error.what()));
   }
-  co_return encodePlan(draft.plan, draft.redaction);
+  co_return shownPlan(draft.plan, draft.redaction);
 }
 
-base::Task<std::string> Planner::rollBack(DeployRequest request, std::optional<uint64_t> to) {
+base::Task<api::Plan> Planner::rollBack(DeployRequest request, std::optional<uint64_t> to) {
   if (request.isRestricted) co_await access_.requireUnprotected(request.stack);
   const Revision* earlier =
       to ? &stacks_.revision(request.stack, *to) : stacks_.get(request.stack).lastGood();
@@ -284,7 +284,7 @@ base::Task<std::string> Planner::rollBack(DeployRequest request, std::optional<u
   } catch (const base::ApiError& error) {
     throw base::ApiError(error.status(), draft.redaction.apply(error.what()));
   }
-  co_return encodePlan(draft.plan, draft.redaction);
+  co_return shownPlan(draft.plan, draft.redaction);
 }
 
 }  // namespace apps

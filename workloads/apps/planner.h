@@ -2,7 +2,7 @@
 
 // Serves a deploy or a rollback on whichever node receives it: loads, maps and checks the stack,
 // computes the plan, and stores a revision for the leader to apply. Nothing is written unless
-// every step passes. The functions return the plan's JSON and throw base::ApiError.
+// every step passes. The functions return the plan, and throw base::ApiError.
 
 #include "workloads/apps/checks.h"
 #include "workloads/apps/mount_planner.h"
@@ -24,9 +24,9 @@ class Planner {
         mounts_(mounts),
         composeProgram_(std::move(composeProgram)) {}
 
-  base::Task<std::string> deploy(DeployRequest request);
+  base::Task<api::Plan> deploy(DeployRequest request);
   // Without `to`, it goes back to the last earlier revision that was deployed.
-  base::Task<std::string> rollBack(DeployRequest request, std::optional<uint64_t> to);
+  base::Task<api::Plan> rollBack(DeployRequest request, std::optional<uint64_t> to);
 
  private:
   Draft begin(const DeployRequest& request) const;

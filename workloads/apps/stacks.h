@@ -10,18 +10,9 @@
 #include "workloads/apps/model/convergence.h"
 #include "workloads/apps/model/plan.h"
 #include "workloads/apps/port_probes.h"
-#include "workloads/services/module.h"
+#include "workloads/apps/site.h"
 
 namespace apps {
-
-// What the classes of this folder work with. All of it outlives them.
-struct Site {
-  catalog::Context& context;
-  services::Module& services;
-  overlay::Module& overlay;
-  const ingress::Balancer& balancer;
-  orchestrator::ImageTrust& images;
-};
 
 class Stacks {
  public:

@@ -25,13 +25,14 @@ struct Module {
     c.routes.add({.method = "POST",
                   .pattern = "/drover/notifications/test",
                   .action = "notification.test",
+                  .target = catalog::Target::none,
                   .help = "Sends the event `test` to every notification target and every entry of "
                           "the setting `hooks`.",
                   .alias = "/drover/hook"},
                  [this](const auto&) { return sendTest(); });
   }
 
-  base::Task<> sendTest() {
+  base::Task<api::Empty> sendTest() {
     if (!runner.isOn())
       throw base::ApiError(400,
                            "this node has no hooks; add one with \"docker drover notify add\" or "
@@ -39,6 +40,7 @@ struct Module {
     Event event = watch.test();
     const base::Status sent = co_await runner.test(std::move(event));
     if (!sent.ok()) throw base::ApiError(502, sent.why());
+    co_return api::Empty();
   }
 
   Runner runner;

@@ -35,13 +35,8 @@ std::string schemeAndHostOf(std::string_view url) {
   return std::string(scheme).append(host);
 }
 
-Target readTarget(const rapidjson::Value& json) {
-  Target target{std::string(base::text(json, "Name")),   std::string(base::text(json, "URL")),
-                std::string(base::text(json, "Format")), base::texts(json, "Events"),
-                std::string(base::text(json, "From")),   {}};
-  // An element that is no string stays as an invalid address.
-  for (const rapidjson::Value& each : base::elements(json, "To"))
-    target.recipients.emplace_back(each.IsString() ? base::asText(each) : "");
+Target targetOf(const api::NewNotificationTarget& given) {
+  Target target{given.name, given.url, given.format, given.events, given.from, given.to};
   if (target.format.empty()) target.format = isMailUrl(target.url) ? "mail" : "json";
   if (target.events.empty()) target.events = {"alert-firing", "alert-resolved"};
   return target;
@@ -65,19 +60,14 @@ std::string flawOfNameAndDestination(const Target& target) {
 
 }  // namespace
 
-base::Result<Target> parseTarget(std::string_view text) {
-  const rapidjson::Document json = base::parseJson(text);
-  Target target = readTarget(json);
+base::Result<Target> parseTarget(const api::NewNotificationTarget& request) {
+  Target target = targetOf(request);
   if (std::string flaw = flawOfNameAndDestination(target); !flaw.empty())
     return base::Status(400, flaw);
-  const rapidjson::Value& events = base::child(json, "Events");
-  const bool areTexts = std::ranges::all_of(base::elements(events), &rapidjson::Value::IsString);
-  if (!(events.IsNull() || events.IsArray()) || !areTexts || target.events.size() > maxTargetEvents)
+  if (target.events.size() > maxTargetEvents)
     return base::Status(400, "Events must be a list of at most 32 event names");
-  const rapidjson::Value& format = base::child(json, "Format");
   Hook hook;
-  const std::string named = format.IsNull() || format.IsString() ? target.format : "";
-  std::string flaw = named == "mail" ? "" : takeOption(hook, "format", named);
+  std::string flaw = target.format == "mail" ? "" : takeOption(hook, "format", target.format);
   for (const std::string& each : target.events) {
     if (flaw.empty()) flaw = takeOption(hook, "event", each);
   }
@@ -86,7 +76,7 @@ base::Result<Target> parseTarget(std::string_view text) {
 }
 
 std::optional<Target> decodeTarget(std::string_view json) {
-  Target target = readTarget(base::parseJson(json));
+  Target target = targetOf(base::decodeJson<api::NewNotificationTarget>(base::parseJson(json)));
   if (!flawOfNameAndDestination(target).empty()) return std::nullopt;
   return target;
 }
@@ -99,9 +89,13 @@ std::string encodeTarget(const Target& target) {
   return json.members("Events", target.events).endObject().text();
 }
 
-Target redacted(Target target) {
-  target.url = schemeAndHostOf(target.url);
-  return target;
+api::NotificationTarget shownTarget(const Target& target) {
+  api::NotificationTarget shown{target.name,  schemeAndHostOf(target.url), target.format, {}, {},
+                                target.events};
+  if (!isMailUrl(target.url)) return shown;
+  shown.from = target.from;
+  shown.to = target.recipients;
+  return shown;
 }
 
 Hook hookOf(const Target& target) {

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "base/status.h"
+#include "clients/api/alerts.h"
 #include "cluster/catalog/object_kind.h"
 #include "workloads/hooks/hook.h"
 
@@ -24,13 +25,13 @@ struct Target {
   bool operator==(const Target&) const = default;
 };
 
-// Reads {"Name","URL","Format","From","To","Events"}. A failure quotes nothing of the URL.
-base::Result<Target> parseTarget(std::string_view json);
+// A failure quotes nothing of the URL.
+base::Result<Target> parseTarget(const api::NewNotificationTarget& request);
 // Unlike parseTarget(), accepts the events and formats of later releases.
 std::optional<Target> decodeTarget(std::string_view json);
 std::string encodeTarget(const Target& target);
 // Returns the target with only the scheme and the host of its URL.
-Target redacted(Target target);
+api::NotificationTarget shownTarget(const Target& target);
 Hook hookOf(const Target& target);
 
 inline constexpr catalog::ObjectKind<Target> targetKind{

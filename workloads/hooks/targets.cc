@@ -3,8 +3,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "base/json.h"
-
 namespace hooks {
 namespace {
 
@@ -17,17 +15,15 @@ Targets::Targets(catalog::Context& c, Listener changed)
     : store_(c.store), changed_(std::move(changed)) {
   store_.watch(targetKind, [this](const auto&...) { publish(); });
   c.feed.onMembership({nullptr, [this] { changed_({}); }});
-  c.routes.add({"GET", "/drover/notifications", "notification.read",
+  c.routes.add({"GET", "/drover/notifications", "notification.read", catalog::Target::none,
                 "Lists the notification targets, with only the scheme and host of each URL."},
                [this](const auto&) { return list(); });
-  c.routes.add({"POST", "/drover/notifications", "notification.create",
-                "Adds a notification target for all nodes. Body: `Name`, `URL`, `Format` (`json`, "
-                "`slack`, `alertmanager` or `mail`), `Events`, and for mail `From` and `To`.",
-                maxTargetRequest, 201},
-               [this](const auto& request) { return add(request.body); });
-  c.routes.declareMembers("Name URL Format Events From To");
+  c.routes.add<api::NewNotificationTarget>(
+      {"POST", "/drover/notifications", "notification.create", catalog::Target::none,
+       "Adds a notification target for all nodes.", maxTargetRequest, 201},
+      [this](const auto&, const auto& body) { return add(body); });
   c.routes.add({"DELETE", "/drover/notifications/{name}", "notification.remove",
-                "Removes a notification target.", 0, 204},
+                catalog::Target::none, "Removes a notification target.", 0, 204},
                [this](const auto& request) { return remove(request.object); });
 }
 
@@ -44,20 +40,19 @@ void Targets::publish() const {
   changed_(hooks);
 }
 
-std::string Targets::list() const {
-  base::JsonWriter json;
-  json.list();
-  for (const Target& each : sortedByName()) json.raw(encodeTarget(redacted(each)));
-  return json.endList().text() + "\n";
+std::vector<api::NotificationTarget> Targets::list() const {
+  std::vector<api::NotificationTarget> all;
+  for (const Target& each : sortedByName()) all.push_back(shownTarget(each));
+  return all;
 }
 
-base::Task<std::string> Targets::add(std::string request) {
+base::Task<api::NotificationTarget> Targets::add(api::NewNotificationTarget request) {
   const base::Result<Target> target = parseTarget(request);
   target.status().throwIfFailed();
   std::function<base::Task<>()> work = [this, &target] { return create(target.value()); };
   std::string action = "add notification target " + target.value().name;
   co_await store_.withLease("notifications", std::move(action), std::move(work));
-  co_return encodeTarget(redacted(target.value())) + "\n";
+  co_return shownTarget(target.value());
 }
 
 base::Task<> Targets::create(Target target) {
@@ -70,7 +65,7 @@ base::Task<> Targets::create(Target target) {
   co_await store_.create(targetKind, id, target, catalog::Wait::allNodes, target.name);
 }
 
-base::Task<std::string> Targets::remove(std::string name) {
+base::Task<> Targets::remove(std::string name) {
   std::vector<std::string> ids;
   for (const auto& [id, target] : store_.list(targetKind)) {
     if (target.name == name) ids.push_back(id);
@@ -78,7 +73,6 @@ base::Task<std::string> Targets::remove(std::string name) {
   if (ids.empty()) throw base::ApiError(404, "no such notification target: " + name);
   for (const std::string& id : ids)
     co_await store_.erase(targetKind, id, catalog::Wait::allNodes, name);
-  co_return "";
 }
 
 }  // namespace hooks

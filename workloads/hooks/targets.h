@@ -22,10 +22,10 @@ class Targets {
  private:
   std::vector<Target> sortedByName() const;
   void publish() const;
-  std::string list() const;
-  base::Task<std::string> add(std::string request);
+  std::vector<api::NotificationTarget> list() const;
+  base::Task<api::NotificationTarget> add(api::NewNotificationTarget request);
   base::Task<> create(Target target);
-  base::Task<std::string> remove(std::string name);
+  base::Task<> remove(std::string name);
 
   catalog::ObjectStore& store_;
   const Listener changed_;

@@ -6,8 +6,8 @@
 namespace orchestrator {
 namespace {
 
-std::string forecastFailover(const Healing& healing, const cluster::Nodes& nodes,
-                             const docker::Query& query) {
+api::FailoverPlan forecastFailover(const Healing& healing, const cluster::Nodes& nodes,
+                                   const docker::Query& query) {
   const std::string name = query.value("node");
   std::optional<cluster::Node> node;
   if (!name.empty()) node = catalog::nodeCalled(nodes, name);
@@ -72,18 +72,18 @@ Module::Module(catalog::Context& c, scheduler::Module& placement, volumes::Modul
   c.publisher.setFetchedImages(images);
   localCreate.onPublished(std::bind_front(&ingress::Balancer::leavePorts, &ingress.balancer));
 
-  c.routes.add({"POST", "/drover/heal", "cluster.heal",
-                "Shows where containers would go if their node failed. Query: `dry-run` "
-                "(required), `node`."},
+  c.routes.add({"POST", "/drover/heal?dry-run:boolean&node", "cluster.heal", catalog::Target::none,
+                "Shows where containers would go if their node failed. `dry-run` is required."},
                [this, &c](const auto& request) {
                  return forecastFailover(healing, c.nodes, request.query);
                });
-  c.routes.add({"GET", "/drover/rebalance", "cluster.rebalance",
-                "Shows the moves that a rebalance would make, and the containers that cannot "
-                "move. Query: `all`, `containers`."},
-               [this](const auto& request) {
-                 return rebalancing.plan(parseRebalanceSelection(request.query));
-               });
+  c.routes.add(
+      {"GET", "/drover/rebalance?all:boolean&containers", "cluster.rebalance",
+       catalog::Target::none,
+       "Shows the moves that a rebalance would make, and the containers that cannot move."},
+      [this](const auto& request) {
+        return rebalancing.plan(parseRebalanceSelection(request.query));
+      });
   c.routes.addForNodes("POST", "/drover/v1/images/fetch",
                        [this](const auto& request) { return images.fetch(request.body); });
   // Nodes of earlier releases use this route, and promise to move only labeled containers.

@@ -39,20 +39,13 @@ std::string withWarnings(const std::string& body, const std::vector<std::string>
   return object->text();
 }
 
-std::string explanation(const Placement& placement, const std::vector<std::string>& warnings) {
-  base::JsonWriter json;
-  json.object().list("Candidates");
-  for (const Candidate& each : placement.candidates) {
-    json.object().member("NodeID", each.id).member("Node", each.name);
-    json.member("Reason", each.reason).endObject();
-  }
-  json.endList().list("Rejected");
-  for (const Rejection& each : placement.rejected) {
-    json.object().member("NodeID", each.id).member("Node", each.name);
-    json.member("Filter", each.filter).member("Reason", each.message).endObject();
-  }
-  json.endList().members("Warnings", warnings);
-  return json.endObject().text();
+api::Placement explanation(const Placement& placement, const std::vector<std::string>& warnings) {
+  api::Placement shown{{}, {}, warnings};
+  for (const Candidate& each : placement.candidates)
+    shown.candidates.push_back({each.id, each.name, each.reason});
+  for (const Rejection& each : placement.rejected)
+    shown.rejected.push_back({each.id, each.name, std::string(each.filter), each.message});
+  return shown;
 }
 
 }  // namespace scheduler

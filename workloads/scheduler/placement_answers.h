@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "clients/api/placement.h"
 #include "workloads/scheduler/place.h"
 
 namespace scheduler {
@@ -19,6 +20,6 @@ std::string whyNotPublished(const labels::Policy& policy);
 std::string withWarnings(const std::string& body, const std::vector<std::string>& warnings);
 
 // The answer to POST /drover/placement.
-std::string explanation(const Placement& placement, const std::vector<std::string>& warnings);
+api::Placement explanation(const Placement& placement, const std::vector<std::string>& warnings);
 
 }  // namespace scheduler

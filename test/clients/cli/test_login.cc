@@ -62,9 +62,7 @@ Test(login_contexts, only_a_login_to_the_same_server_and_environment_is_replaced
 
 Test(certificate_files, a_response_cannot_choose_a_path_or_further_options) {
   auto read = [](const std::string& environment, const std::string& host) {
-    return cli::clientCertificateOf(base::parseJson(R"({"Certificate":"c","Environment":")" +
-                                                    environment + R"(","Host":")" + host + "\"}"),
-                                    "key");
+    return cli::clientCertificateOf({"", environment, "c", "", host, ""}, "key");
   };
   cr_expect_eq(read("dev", "tcp://[::1]:2376").host, "tcp://[::1]:2376");
   cr_expect_throw(read("..", "tcp://h:1"), std::runtime_error);

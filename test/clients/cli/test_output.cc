@@ -13,14 +13,25 @@
 
 namespace {
 
+struct Listed {
+  std::string name;
+  std::optional<int64_t> port;
+  void fields(base::Fields& f) { f("N", name)("P", port); }
+};
+
 std::string listedWith(std::map<std::string, cli::Words> options) {
   cli::Client client{cli::Endpoint()};
   std::ostringstream out;
   cli::Context context{client, out, out, false, {}, std::move(options)};
-  const rapidjson::Document items = base::parseJson(R"([{"N":"web","P":80},{"N":"database"}])");
-  cli::printList(context, base::elements(items),
-                 {{"NAME", cli::field("N"), 5}, {"PORT", cli::field("P")}});
+  const cli::Reply<std::vector<Listed>> reply(
+      base::parseJson(R"([{"N":"web","P":80},{"N":"database"}])"));
+  cli::printList(context, reply.items(), {{"NAME", &Listed::name, 5}, {"PORT", &Listed::port}});
   return out.str();
+}
+
+template <class T>
+T decoded(std::string_view json) {
+  return base::decodeJson<T>(base::parseJson(json));
 }
 
 std::string logFrame(char stream, const std::string& text) {
@@ -72,17 +83,19 @@ Test(log_lines, frames_may_be_cut_anywhere) {
 }
 
 Test(report, nodes_with_the_same_finding_share_a_line) {
-  const std::string text = cli::doctorText(base::parseJson(R"({"Nodes":[{},{},{}],"Checks":[
+  const std::string text =
+      cli::doctorText(decoded<api::DoctorReport>(R"({"Nodes":[{},{},{}],"Checks":[
       {"Status":"failure","Check":"disk","Node":"b","Message":"full","Remedy":"free it"},
       {"Status":"failure","Check":"disk","Node":"a","Message":"full","Remedy":"free it"}]})"),
-                                           false);
+                      false);
   cr_expect(test::occurrences(text, "full") == 1 && test::holds(text, "a,b"), "%s", text.c_str());
   cr_expect(test::holds(text, "Remedy: free it") && !test::holds(text, "\033"));
 }
 
 Test(report, malformed_responses_give_an_empty_table) {
   for (const char* bad : {"", "[]", R"({"Checks":1,"Steps":"x","Nodes":{},"Logs":2})"}) {
-    cr_expect_eq(test::occurrences(cli::doctorText(base::parseJson(bad), true), "\n"), 1);
-    cr_expect_eq(test::occurrences(cli::whyText(base::parseJson(bad), true), "\n"), 1);
+    cr_expect_eq(test::occurrences(cli::doctorText(decoded<api::DoctorReport>(bad), true), "\n"),
+                 1);
+    cr_expect_eq(test::occurrences(cli::whyText(decoded<api::Explanation>(bad), true), "\n"), 1);
   }
 }

@@ -376,10 +376,10 @@ Test(haproxy_config, keeps_the_users_of_two_middlewares_apart) {
 }
 
 Test(weights, are_changed_within_bounds) {
-  cr_expect_eq(encode(withChanges({{"a", 1}, {"b", 2}}, R"({"a":null,"c":256})").value()),
+  cr_expect_eq(encode(withChanges({{"a", 1}, {"b", 2}}, {{"a", std::nullopt}, {"c", 256}}).value()),
                R"({"b":2,"c":256})");
-  for (const char* bad : {"", "[]", R"({"a":257})", R"({"a":-1})", R"({"a":"1"})", R"({"":1})"})
-    cr_expect_not(withChanges({}, bad).ok(), "%s", bad);
+  cr_expect_not(withChanges({}, {{"a", 257}}).ok());
+  cr_expect_not(withChanges({}, {{"", 1}}).ok());
 }
 
 Test(external_hosts, are_never_this_host_alone) {

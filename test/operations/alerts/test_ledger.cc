@@ -48,10 +48,10 @@ Test(ledger, formats) {
   const char* stored = R"([{"id":"1","rule":"cpu","object":"a","node":"a","message":"Busy.",)"
                        R"("owner":"x","since":5,"resolved":0,"sender":""}])";
   cr_expect_eq(encodeAlerts(decodeAlerts(stored)), stored);
-  cr_expect_eq(shownAlerts(decodeAlerts(stored), {{"", "cpu", ""}}, {"b"}),
-               R"({"Alerts":[{"ID":"1","Rule":"cpu","Object":"a","Node":"a","State":"firing",)"
-               R"("Message":"Busy.","Since":5,"Resolved":0,"Silenced":true}],"Unreachable":["b"]})"
-               "\n");
+  cr_expect_eq(
+      base::encodeJson(shownAlerts(decodeAlerts(stored), {{"", "cpu", ""}}, {"b"})),
+      R"({"Alerts":[{"ID":"1","Rule":"cpu","Object":"a","Node":"a","State":"firing",)"
+      R"("Message":"Busy.","Since":5,"Resolved":0,"Silenced":true}],"Unreachable":["b"]})");
   for (const char* text : {"", "{}", "[1,{}]"}) cr_expect(decodeAlerts(text).empty());
 }
 

@@ -10,10 +10,14 @@ using namespace alerts;
 
 namespace {
 
+void postRule(Rules& stored, const std::string& name, std::string_view request) {
+  changeRule(stored, name, base::decodeRequest<api::AlertRuleChange>(request));
+}
+
 // Returns the status and the message of the error, or nothing.
 std::string errorOfChange(Rules& stored, const std::string& name, std::string_view request) {
   try {
-    changeRule(stored, name, request);
+    postRule(stored, name, request);
   } catch (const base::ApiError& error) {
     return std::to_string(error.status()) + " " + error.what();
   }
@@ -26,21 +30,22 @@ Test(rule, all_built_in_rules_are_enabled) {
   const Rules all = withBuiltIns({});
   cr_expect_eq(all.size(), 17U);
   for (const auto& [name, rule] : all) cr_expect(rule.isEnabled, "%s", name.c_str());
-  cr_expect_eq(shownRule("cpu", all.at("cpu")),
+  cr_expect_eq(base::encodeJson(shownRule("cpu", all.at("cpu"))),
                R"({"Name":"cpu","Description":"A node uses over 90% of its CPU.","BuiltIn":true,)"
                R"("Enabled":true,"Metric":"cpu","Above":90,"For":"15m","Filter":""})");
 }
 
 Test(rule, what_the_api_shows_can_be_posted_back) {
   Rules stored;
-  for (const auto& [name, rule] : withBuiltIns({})) changeRule(stored, name, shownRule(name, rule));
+  for (const auto& [name, rule] : withBuiltIns({}))
+    postRule(stored, name, base::encodeJson(shownRule(name, rule)));
   cr_expect(stored == withBuiltIns({}));
 }
 
 Test(rule, a_change_keeps_the_other_settings_and_a_removal_resets_them) {
   Rules stored;
-  changeRule(stored, "disk", R"({"Above":80})");
-  changeRule(stored, "disk", R"({"Enabled":false})");
+  postRule(stored, "disk", R"({"Above":80})");
+  postRule(stored, "disk", R"({"Enabled":false})");
   cr_expect(stored.at("disk") == (Rule{false, "disk", 80, seconds(60)}));
   removeRule(stored, "disk");
   removeRule(stored, "disk");
@@ -53,8 +58,8 @@ Test(rule, bad_changes_are_refused) {
     std::string name, request, error;
   };
   const Row rows[] = {
-      {"disk", "[]", "400 the request"},
-      {"disk", "{", "400 the request"},
+      {"disk", "[]", "400 the body"},
+      {"disk", "{", "400 the body"},
       {"disk", R"({"Enabled":"no"})", "400 Enabled"},
       {"disk", R"({"Above":0})", "400 Above"},
       {"disk", R"({"Above":100})", "400 Above"},
@@ -89,7 +94,7 @@ Test(rule, bad_changes_are_refused) {
 Test(rule, the_number_of_custom_rules_is_limited) {
   Rules stored;
   const char* request = R"({"Metric":"cpu","Above":5})";
-  for (int i = 0; i < 100; i++) changeRule(stored, std::to_string(i), request);
+  for (int i = 0; i < 100; i++) postRule(stored, std::to_string(i), request);
   cr_expect(errorOfChange(stored, "more", request).starts_with("400 the cluster already"));
   cr_expect_eq(errorOfChange(stored, "5", request), "");
   cr_expect_eq(errorOfChange(stored, "cpu", request), "");
@@ -97,7 +102,7 @@ Test(rule, the_number_of_custom_rules_is_limited) {
 
 Test(rule, stored_rules_are_read_back_and_invalid_ones_are_skipped) {
   Rules stored;
-  changeRule(stored, "web", R"({"Metric":"memory","Above":80,"For":"90s","Filter":"label=a=b"})");
+  postRule(stored, "web", R"({"Metric":"memory","Above":80,"For":"90s","Filter":"label=a=b"})");
   cr_expect_eq(encodeRules(stored), R"([{"Name":"web","Enabled":true,"Metric":"memory","Above":80,)"
                                     R"("For":"1m30s","Filter":"label=a=b"}])");
   cr_expect(decodeRules(encodeRules(stored)) == stored);
@@ -122,5 +127,6 @@ Test(rule, a_custom_rule_outlasts_a_later_built_in_one_of_its_name) {
   const Rules rules = decodeRules(stored);
   cr_expect_eq(encodeRules(rules), stored);
   const Rule rule = withBuiltIns(rules).at("container-unhealthy");
-  cr_expect(shownRule("container-unhealthy", rule).find(R"("BuiltIn":false)") != std::string::npos);
+  cr_expect(base::encodeJson(shownRule("container-unhealthy", rule)).find(R"("BuiltIn":false)") !=
+            std::string::npos);
 }

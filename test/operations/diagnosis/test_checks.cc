@@ -98,7 +98,7 @@ Test(peer_checks, the_mesh_is_checked_only_with_overlay_networks) {
 Test(finding, an_unknown_status_is_read_as_a_failure) {
   const diagnosis::Findings sent{diagnosis::ok("a", "\"b\""), diagnosis::warning("c", "d", "e")};
   base::JsonWriter json;
-  writeFindings(json.object(), "Checks", sent);
+  json.object().raw("Checks", base::encodeJson(shownFindings(sent)));
   cr_expect(diagnosis::readFindings(base::parseJson(json.endObject().text()), "Checks") == sent);
   cr_expect(worstOf(diagnosis::readFindings(base::parseJson(R"({"C":[{"Status":"new"},1]})"),
                                             "C")) == diagnosis::Severity::failure);

@@ -42,7 +42,8 @@ inline monitoring::HistoryQuery queryOf(const std::string& selection, int64_t st
 // Returns the averages and the maxima of the first series, such as "[1,null] [2,null]".
 inline std::string pointsOf(const monitoring::HistoryQuery& query,
                             const std::vector<std::string>& parts) {
-  const rapidjson::Document merged = base::parseJson(monitoring::mergeCharts(query, parts, {}));
+  const rapidjson::Document merged =
+      base::parseJson(base::encodeJson(monitoring::mergeCharts(query, parts)));
   const rapidjson::Value& series = base::elements(merged, "Series")[0];
   return base::JsonWriter().value(series["Average"]).text() + " " +
          base::JsonWriter().value(series["Maximum"]).text();

@@ -10,10 +10,10 @@ Test(stats_json, routes_are_summed_and_malformed_parts_are_left_out) {
   monitoring::Sample busy, slow;
   busy.routes = {{"web", 3, 0.5, 1}};
   slow.routes = {{"web", 1, 0, 5}};
-  const std::string merged = monitoring::mergeStats(
+  const std::string merged = base::encodeJson(monitoring::mergeStats(
       {monitoring::encodeStatsPart(busy, "1", "a"), monitoring::encodeStatsPart(slow, "2", "b"),
        R"({"Time":7,"Nodes":[1],"Containers":2,"Routes":[3]})", "{"},
-      {"c"});
+      {"c"}));
   cr_expect(merged == R"({"Time":7,"Unreachable":["c"],"Nodes":[],"Containers":[],)"
                       R"("Routes":[{"Name":"web","Requests":4,"Errors":0.5,"Latency":2}]})");
 }

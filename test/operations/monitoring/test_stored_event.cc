@@ -18,7 +18,7 @@ Test(stored_event, a_large_event_loses_its_labels) {
 }
 
 Test(stored_event, the_newest_of_all_nodes_are_returned) {
-  cr_expect(monitoring::mergeEvents(
-                {R"([{"timeNano":3},{"timeNano":1}])", R"([7,{"timeNano":2}])", "{"}, 2, {"c"}) ==
-            R"({"Events":[{"timeNano":3},{"timeNano":2}],"Unreachable":["c"]})");
+  cr_expect(base::encodeJson(monitoring::mergeEvents(
+                {R"([{"timeNano":3},{"timeNano":1}])", R"([7,{"timeNano":2}])", "{"}, 2)) ==
+            R"({"Events":[{"timeNano":3},{"timeNano":2}],"Unreachable":[]})");
 }

@@ -24,7 +24,7 @@ Test(spec, invalid_members_are_refused_with_their_cause) {
     spec.name = spec.account.provider = "a";
     std::string error;
     try {
-      readSpec(base::parseJson(request), spec);
+      changeSpec(base::decodeRequest<api::PoolSpec>(request), spec);
     } catch (const base::ApiError& refusal) {
       error = refusal.what();
     }

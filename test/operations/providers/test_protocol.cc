@@ -12,7 +12,7 @@ namespace {
 std::string refusalOf(const std::string& request) {
   try {
     providers::Account account;
-    providers::readAccount(base::parseJson(request), account);
+    providers::changeAccount(base::decodeRequest<api::ProviderAccountChange>(request), account);
     return "";
   } catch (const base::ApiError& error) {
     cr_expect_eq(error.status(), 400);
@@ -24,7 +24,9 @@ std::string refusalOf(const std::string& request) {
 
 Test(protocol, an_update_merges_options_and_null_removes_one) {
   providers::Account account{"aws", {{"region", "a"}, {"type", "b"}}, "key"};
-  providers::readAccount(base::parseJson(R"({"Options":{"type":null,"image":"c"}})"), account);
+  providers::changeAccount(
+      base::decodeRequest<api::ProviderAccountChange>(R"({"Options":{"type":null,"image":"c"}})"),
+      account);
   const providers::Account expected{"aws", {{"image", "c"}, {"region", "a"}}, "key"};
   cr_expect(account == expected);
 }

@@ -43,7 +43,7 @@ Test(plan, it_shows_no_value_that_may_be_a_password) {
   plan.warnings = {"cannot parse Open-Sesame1 or db://me:sesame@db"};
   Redaction redaction;
   redaction.add(Source{{{".env", "DB_PASSWORD='Open-Sesame1\n"}}, {}, {}, {}, {}});
-  const std::string json = encodePlan(plan, redaction);
+  const std::string json = base::encodeJson(shownPlan(plan, redaction));
   cr_expect(plan.changes.at(0).fields.size() == 7 && plan.changes.at(0).restarts);
   cr_expect(json.find("esame") == json.npos && json.find(R"("Old":"a","New":"b")") != json.npos,
             "%s", json.c_str());

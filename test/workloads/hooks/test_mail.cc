@@ -6,6 +6,7 @@
 
 #include <utility>
 
+#include "test/workloads/hooks/requested_target.h"
 #include "workloads/hooks/target.h"
 
 namespace {
@@ -59,8 +60,8 @@ Test(mail, bad_targets_are_refused_without_a_word_of_their_url) {
       {server + R"("From":"a@b\r\nBcc: x@y",)" + to, "from must"},
       {server + R"("From":"Ops <a@b>",)" + to, "from must"},
       {server + R"("From":")" + std::string(253, 'a') + "@b\"," + to, "from must"},
-      {server + sender + R"("To":"c@d")", "to must"},
-      {server + sender + R"("To":["c@d",5])", "to must"},
+      {server + sender + R"("To":"c@d")", "To must"},
+      {server + sender + R"("To":["c@d",5])", "To must"},
       {server + sender + R"("To":["c@d,e@f"])", "to must"},
       {server + sender + R"("To":["c@d>\r\nRCPT TO:<x@y"])", "to must"},
       {server + sender + many + "]", "to must"},
@@ -71,7 +72,7 @@ Test(mail, bad_targets_are_refused_without_a_word_of_their_url) {
       {R"("URL":"smtp://secret:1/2@host",)" + sender + to, "the URL of"},
       {R"("URL":"plain-smtp://u:secret@host",)" + sender + to, "plain-smtp://"}};
   for (const auto& [members, complaint] : rows) {
-    const auto target = hooks::parseTarget(R"({"Name":"a",)" + members + "}");
+    const auto target = requestedTarget(R"({"Name":"a",)" + members + "}");
     cr_expect_eq(target.status().code(), 400, "%s", members.c_str());
     cr_expect(target.why().starts_with(complaint), "%s: %s", members.c_str(), target.why().c_str());
     cr_expect(target.why().find("secret") == std::string::npos, "%s", members.c_str());
@@ -80,11 +81,11 @@ Test(mail, bad_targets_are_refused_without_a_word_of_their_url) {
 
 Test(mail, a_target_is_stored_whole_and_shown_without_its_credentials) {
   const hooks::Target target =
-      hooks::parseTarget(
+      requestedTarget(
           R"({"Name":"a","URL":"smtps://u%40x:secret@host:465","From":"a@b","To":["c@d"],"Events":["node-up"]})")
           .value();
   cr_expect(hooks::decodeTarget(encodeTarget(target)) == target);
-  cr_expect_eq(encodeTarget(redacted(target)),
+  cr_expect_eq(base::encodeJson(hooks::shownTarget(target)),
                R"({"Name":"a","URL":"smtps://host","Format":"mail","From":"a@b","To":["c@d"],)"
                R"("Events":["node-up"]})");
   cr_expect(hooks::parseHook(textOf(hookOf(target))).value() == hookOf(target));

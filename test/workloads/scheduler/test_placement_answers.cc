@@ -41,7 +41,7 @@ Test(placement_answers, an_explanation_has_candidates_and_who_was_left_out) {
   scheduler::Placement placement;
   placement.candidates.push_back({"1", "one", {}, "empty", ""});
   placement.rejected.push_back({"2", "two", "port", "80/tcp is in use"});
-  cr_expect_eq(explanation(placement, {"w"}),
+  cr_expect_eq(base::encodeJson(explanation(placement, {"w"})),
                R"({"Candidates":[{"NodeID":"1","Node":"one","Reason":"empty"}],)"
                R"("Rejected":[{"NodeID":"2","Node":"two","Filter":"port",)"
                R"("Reason":"80/tcp is in use"}],"Warnings":["w"]})");

@@ -12,15 +12,15 @@ std::string GitRemote::text() const {
   return url + (place.empty() ? "" : "#" + place);
 }
 
-GitRemote readGitRemote(const rapidjson::Value& json) {
+GitRemote readGitRemote(const api::GitLocation& given) {
   constexpr size_t maxWord = 1024, maxKeys = size_t{64} * 1024;
-  auto read = [&json](const char* name, size_t limit) {
-    const std::string_view text = base::text(json, name);
+  auto read = [](const std::string& text, const char* name, size_t limit) {
     if (text.size() > limit) throw base::ApiError(400, std::string(name) + " is too long");
-    return std::string(text);
+    return text;
   };
-  GitRemote remote{read("URL", maxWord),    read("Ref", maxWord), read("Dir", maxWord),
-                   read("Secret", maxWord), read("CA", maxKeys),  read("HostKey", maxKeys)};
+  GitRemote remote{read(given.url, "URL", maxWord),       read(given.ref, "Ref", maxWord),
+                   read(given.directory, "Dir", maxWord), read(given.secret, "Secret", maxWord),
+                   read(given.ca, "CA", maxKeys),         read(given.hostKey, "HostKey", maxKeys)};
   if (std::string url, ref, directory;
       RE2::FullMatch(remote.url, "([^#]*)#([^:]*):?(.*)", &url, &ref, &directory)) {
     remote.url = url;
@@ -43,6 +43,14 @@ GitRemote readGitRemote(const rapidjson::Value& json) {
   if (!directory) throw base::ApiError(400, "the directory must be within the repository");
   remote.directory = *directory;
   return remote;
+}
+
+api::GitRemote shownRemote(const GitRemote& remote, const std::string& commit,
+                           const std::string& error) {
+  return {{remote.url, remote.ref, remote.directory, remote.secret, remote.ca, remote.hostKey},
+          remote.isRestricted ? std::optional(true) : std::nullopt,
+          commit,
+          error};
 }
 
 void writeGitRemote(base::JsonWriter& json, const GitRemote& remote) {

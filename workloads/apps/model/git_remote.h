@@ -5,6 +5,7 @@
 #include <string>
 
 #include "base/json.h"
+#include "clients/api/catalogs.h"
 
 namespace apps {
 
@@ -27,7 +28,9 @@ struct GitRemote {
 
 // Reads the members URL, Ref, Dir, Secret, CA and HostKey. URL may end in #REF:DIR. Throws
 // base::ApiError with status 400.
-GitRemote readGitRemote(const rapidjson::Value& json);
+GitRemote readGitRemote(const api::GitLocation& given);
+api::GitRemote shownRemote(const GitRemote& remote, const std::string& commit,
+                           const std::string& error);
 // Writes these members into the open object.
 void writeGitRemote(base::JsonWriter& json, const GitRemote& remote);
 

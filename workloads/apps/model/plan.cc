@@ -283,58 +283,51 @@ std::vector<std::string> volumeWarnings(const Changes& changes) {
   return warnings;
 }
 
-void writeChanges(base::JsonWriter& json, const char* name, const Changes& changes,
-                  const Redaction& redaction) {
+std::vector<api::Change> shownChanges(const Changes& changes, const Redaction& redaction) {
   constexpr std::array actions{"none", "create", "update", "recreate", "remove"};
-  json.list(name);
+  std::vector<api::Change> all;
   for (const Change& change : changes) {
-    json.object().member("Kind", change.kind).member("Name", change.name);
-    json.member("Action", actions.at(static_cast<size_t>(change.action)));
-    json.member("Restarts", change.restarts).member("Unplaced", redaction.apply(change.unplaced));
-    json.list("Fields");
+    all.push_back({change.kind,
+                   change.name,
+                   actions.at(static_cast<size_t>(change.action)),
+                   change.restarts,
+                   redaction.apply(change.unplaced),
+                   {}});
     for (const FieldChange& each : change.fields) {
-      json.object().member("Name", redaction.apply(each.name));
-      json.member("Action", !each.before ? "add" : !each.after ? "remove" : "change");
-      if (each.isShown && each.before) json.member("Old", redaction.apply(*each.before));
-      if (each.isShown && each.after) json.member("New", redaction.apply(*each.after));
-      json.endObject();
+      api::FieldChange& field = all.back().changedFields.emplace_back();
+      field.name = redaction.apply(each.name);
+      field.action = !each.before ? "add" : !each.after ? "remove" : "change";
+      if (each.isShown && each.before) field.before = redaction.apply(*each.before);
+      if (each.isShown && each.after) field.after = redaction.apply(*each.after);
     }
-    json.endList().endObject();
   }
-  json.endList();
+  return all;
 }
 
-std::string encodePlan(const Plan& plan, const Redaction& redaction) {
-  base::JsonWriter json;
-  json.object().member("Stack", plan.stack).member("Version", plan.version);
-  json.member("Revision", plan.revision);
-  writeChanges(json, "Changes", plan.changes, redaction);
-  writeChanges(json, "Drift", plan.drift, redaction);
-  if (!plan.refusals.empty()) {
-    json.list("Refusals");
-    for (const std::string& each : plan.refusals) json.value(redaction.apply(each));
-    json.endList();
-  }
-  if (!plan.needsForce.empty()) {
-    json.list("NeedsForce");
-    for (const std::string& each : plan.needsForce) json.value(redaction.apply(each));
-    json.endList();
-  }
+api::Plan shownPlan(const Plan& plan, const Redaction& redaction) {
+  const auto redacted = [&redaction](std::vector<std::string> texts) {
+    for (std::string& each : texts) each = redaction.apply(each);
+    return texts;
+  };
+  api::Plan shown;
+  shown.stack = plan.stack;
+  shown.version = plan.version;
+  shown.revision = plan.revision;
+  shown.changes = shownChanges(plan.changes, redaction);
+  shown.drift = shownChanges(plan.drift, redaction);
+  if (!plan.refusals.empty()) shown.refusals = redacted(plan.refusals);
+  if (!plan.needsForce.empty()) shown.needsForce = redacted(plan.needsForce);
   if (!plan.conflicts.empty()) {
-    json.list("Conflicts");
-    for (const auto& [path, message] : plan.conflicts) {
-      json.object().member("Path", redaction.apply(path));
-      json.member("Message", redaction.apply(message)).endObject();
-    }
-    json.endList();
+    std::vector<api::Conflict>& conflicts = shown.conflicts.emplace();
+    for (const auto& [path, message] : plan.conflicts)
+      conflicts.push_back({redaction.apply(path), redaction.apply(message)});
   }
-  json.list("Warnings");
   std::set<std::string> seen;
   for (const std::string& each : plan.warnings) {
-    if (seen.insert(each).second) json.value(redaction.apply(each));
+    if (seen.insert(each).second) shown.warnings.push_back(redaction.apply(each));
   }
-  json.endList().members("Images", std::vector(plan.images.begin(), plan.images.end()));
-  return json.endObject().text();
+  shown.images.assign(plan.images.begin(), plan.images.end());
+  return shown;
 }
 
 }  // namespace apps

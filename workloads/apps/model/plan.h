@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "clients/api/stacks.h"
 #include "workloads/apps/model/redaction.h"
 #include "workloads/apps/model/stack.h"
 
@@ -88,8 +89,7 @@ UpdateOrder inUpdateOrder(const Stack& stack, const StackSpecs& wanted, const St
 // Returns a warning for each volume that a service stops using.
 std::vector<std::string> volumeWarnings(const Changes& changes);
 
-void writeChanges(base::JsonWriter& json, const char* name, const Changes& changes,
-                  const Redaction& redaction);
-std::string encodePlan(const Plan& plan, const Redaction& redaction);
+std::vector<api::Change> shownChanges(const Changes& changes, const Redaction& redaction);
+api::Plan shownPlan(const Plan& plan, const Redaction& redaction);
 
 }  // namespace apps

@@ -7,7 +7,6 @@
 #include "base/api_error.h"
 #include "base/duration.h"
 #include "base/size.h"
-#include "base/spelling.h"
 #include "base/utf8.h"
 #include "docker/file_tree.h"
 #include "labels/text.h"
@@ -23,23 +22,16 @@ constexpr size_t maxPathLength = 255, maxListed = 32, maxAuthBytes = size_t{64} 
   throw base::ApiError(400, why);
 }
 
-using MemberTypes = std::map<std::string, rapidjson::Type>;
+const api::Texts& limited(const api::Texts& list, const char* name) {
+  if (list.size() > maxListed) refuseRequest(std::string(name) + " has too many entries");
+  return list;
+}
 
-void checkMembers(const Json& object, const MemberTypes& types) {
-  std::vector<std::string> names;
-  for (const auto& each : types) names.push_back(each.first);
-  for (const auto& [name, value] : membersOf(object)) {
-    if (!types.contains(name)) {
-      const std::string nearest = base::nearest(name, names);
-      refuseRequest("unknown member " + labels::shown(name) +
-                    (nearest.empty() ? "" : "; did you mean " + nearest + "?"));
-    }
-    if (!value->IsNull() && value->GetType() != types.at(name))
-      refuseRequest(name + " has the wrong type");
-    if (base::elements(*value).size() > maxListed) refuseRequest(name + " has too many entries");
-    if (!std::ranges::all_of(base::elements(*value), &Json::IsString))
-      refuseRequest(name + " must be a list of strings");
-  }
+// A number or a boolean stands for its text, and null for an empty one.
+docker::Variables variablesOf(const std::map<std::string, base::RawJson>& given) {
+  docker::Variables variables;
+  for (const auto& [name, value] : given) variables[name] = plainText(base::parseJson(value.text));
+  return variables;
 }
 
 void checkVariables(const docker::Variables& variables, size_t maxBytes) {
@@ -53,25 +45,14 @@ void checkVariables(const docker::Variables& variables, size_t maxBytes) {
     refuseRequest("there are too many variables, or their values are too long");
 }
 
-GitLink readGitLink(const Json& json, const std::string& author) {
-  constexpr auto text = rapidjson::kStringType;
-  checkMembers(json, {{"URL", text},
-                      {"Ref", text},
-                      {"Dir", text},
-                      {"Secret", text},
-                      {"CA", text},
-                      {"HostKey", text},
-                      {"Poll", text},
-                      {"Files", rapidjson::kArrayType},
-                      {"EnvFiles", rapidjson::kArrayType},
-                      {"Include", rapidjson::kArrayType}});
+GitLink readGitLink(const api::GitSource& given, const std::string& author) {
   GitLink link;
-  link.remote = readGitRemote(json);
-  link.files = base::texts(json, "Files");
-  link.envFiles = base::texts(json, "EnvFiles");
-  link.included = base::texts(json, "Include");
+  link.remote = readGitRemote(given);
+  link.files = limited(given.files, "Files");
+  link.envFiles = limited(given.envFiles, "EnvFiles");
+  link.included = limited(given.included, "Include");
   link.author = author;
-  if (const std::string_view poll = base::text(json, "Poll"); !poll.empty()) {
+  if (const std::string_view poll = given.poll; !poll.empty()) {
     const auto interval = base::parseLongDuration(poll == "off" ? "0" : poll);
     if (!interval || (interval->count() != 0 && *interval < std::chrono::seconds(5)))
       refuseRequest("Poll must be off, or a duration of at least 5s");
@@ -80,16 +61,12 @@ GitLink readGitLink(const Json& json, const std::string& author) {
   return link;
 }
 
-ClientMounts readClientMounts(const Json& json) {
+ClientMounts readClientMounts(const api::MountedPaths& given) {
   constexpr size_t maxDirectory = 4096, maxError = 2000;
-  checkMembers(json, {{"Directory", rapidjson::kStringType},
-                      {"Listings", rapidjson::kObjectType},
-                      {"Errors", rapidjson::kObjectType}});
-  const auto directory = docker::resolvePath("", "./" + plainText(at(json, "Directory")));
+  const auto directory = docker::resolvePath("", "./" + given.directory);
   if (!directory || directory->size() > maxDirectory)
     refuseRequest("Mounts.Directory must be the path of the project");
-  ClientMounts mounts{*directory, textMembers(at(json, "Listings")),
-                      textMembers(at(json, "Errors"))};
+  ClientMounts mounts{*directory, given.listings, given.errors};
   for (const auto& [name, hash] : mounts.listings) {
     if (!hash.empty() && !docker::isHash(hash))
       refuseRequest("the listing of " + labels::shown(name) + " must be a SHA-256, or empty");
@@ -98,31 +75,23 @@ ClientMounts readClientMounts(const Json& json) {
   return mounts;
 }
 
-void readDeployBody(const Json& json, DeployRequest& request) {
-  constexpr auto text = rapidjson::kStringType, object = rapidjson::kObjectType;
-  if (!json.IsObject()) refuseRequest("the body must be a JSON object");
-  checkMembers(json, {{"Files", object},
-                      {"BinaryFiles", object},
-                      {"ComposeFiles", rapidjson::kArrayType},
-                      {"EnvFiles", rapidjson::kArrayType},
-                      {"OuterEnvFile", text},
-                      {"Mounts", object},
-                      {"KeepLive", rapidjson::kArrayType},
-                      {"UseLocal", rapidjson::kArrayType},
-                      {"Git", object},
-                      {"Template", object},
-                      {"Variables", object},
-                      {"Environment", object},
-                      {"Profiles", rapidjson::kArrayType},
-                      {"Message", text},
-                      {"OnFailure", text},
-                      {"RegistryAuth", object}});
-  const bool hasFiles = at(json, "Files").IsObject() || at(json, "BinaryFiles").IsObject();
-  if (hasFiles + at(json, "Git").IsObject() + at(json, "Template").IsObject() > 1)
+Source sourceOf(const api::Deploy& body) {
+  Source source{body.files.value_or(docker::Files()), limited(body.composeFiles, "ComposeFiles"),
+                limited(body.profiles.value_or(api::Texts()), "Profiles"),
+                variablesOf(body.variables), variablesOf(body.environment)};
+  if (body.envFiles) source.envFiles.named = limited(*body.envFiles, "EnvFiles");
+  source.envFiles.outer = body.outerEnvFile;
+  addBinaryFiles(source, body.binaryFiles.value_or(docker::Files()));
+  return source;
+}
+
+void readDeployBody(const api::Deploy& body, DeployRequest& request) {
+  const bool hasFiles = body.files || body.binaryFiles;
+  if (hasFiles + body.git.has_value() + body.origin.has_value() > 1)
     refuseRequest("give only one of Files, Git and Template");
-  request.source = readSource(json);
-  for (const auto& [name, value] : membersOf(at(json, "Variables"))) {
-    if (!value->IsNull()) continue;
+  request.source = sourceOf(body);
+  for (const auto& [name, value] : body.variables) {
+    if (!value.text.empty()) continue;
     request.unset.insert(name);
     request.source.variables.erase(name);
   }
@@ -131,32 +100,25 @@ void readDeployBody(const Json& json, DeployRequest& request) {
   if (hasFiles) checkFiles(request.source);
   if (!hasFiles && request.source.envFiles != docker::EnvFiles())
     refuseRequest("EnvFiles and OuterEnvFile need Files; for a repository, use Git.EnvFiles");
-  if (at(json, "Mounts").IsObject()) request.mounts = readClientMounts(at(json, "Mounts"));
+  if (body.mounts) request.mounts = readClientMounts(*body.mounts);
   if (request.mounts && !hasFiles) refuseRequest("Mounts needs Files");
-  request.keepLive = base::texts(json, "KeepLive");
-  request.useLocal = base::texts(json, "UseLocal");
+  request.keepLive = limited(body.keepLive, "KeepLive");
+  request.useLocal = limited(body.useLocal, "UseLocal");
   for (const std::vector<std::string>* paths : {&request.keepLive, &request.useLocal}) {
     for (const std::string& each : *paths) {
       if (each.empty() || each.starts_with('/'))
         refuseRequest("--keep-live and --use-local take paths that are relative to the project");
     }
   }
-  request.hasProfiles = at(json, "Profiles").IsArray();
-  if (at(json, "Git").IsObject()) request.git = readGitLink(at(json, "Git"), request.author);
+  request.hasProfiles = body.profiles.has_value();
+  if (body.git) request.git = readGitLink(*body.git, request.author);
   if (request.git) request.git->remote.isRestricted = request.isRestricted;
-  if (at(json, "Template").IsObject()) {
-    checkMembers(at(json, "Template"), {{"Catalog", text}, {"Name", text}, {"Version", text}});
-    Labels given = base::textMap(json, "Template");
-    request.origin = {given["Catalog"], given["Name"], given["Version"], "", ""};
-  }
-  request.message = base::text(json, "Message");
+  if (body.origin)
+    request.origin = {body.origin->catalog, body.origin->name, body.origin->version, "", ""};
+  request.message = body.message;
   if (request.message.size() > maxMessage) refuseRequest("the message is longer than 500 bytes");
-  if (const std::string_view action = base::text(json, "OnFailure"); !action.empty()) {
-    if (action != "pause" && action != "rollback")
-      refuseRequest("OnFailure must be pause or rollback");
-    request.rollsBackOnFailure = action == "rollback";
-  }
-  request.registryAuth = base::textMap(json, "RegistryAuth");
+  if (!body.onFailure.empty()) request.rollsBackOnFailure = body.onFailure == "rollback";
+  request.registryAuth = body.registryAuth;
   checkVariables(request.registryAuth, maxAuthBytes);
   for (const auto& each : request.registryAuth) {
     if (labels::hasControls(each.second)) refuseRequest("RegistryAuth must be in base64");
@@ -172,7 +134,7 @@ std::optional<uint64_t> revisionParameter(const docker::Query& query, const std:
   return number;
 }
 
-DeployRequest readDeployRequest(const catalog::ApiRequest& given) {
+DeployRequest readDeployRequest(const catalog::ApiRequest& given, const api::Deploy& body) {
   DeployRequest request;
   request.stack = given.object;
   if (!RE2::FullMatch(request.stack, "[A-Za-z0-9][A-Za-z0-9_.-]{0,60}"))
@@ -192,7 +154,7 @@ DeployRequest readDeployRequest(const catalog::ApiRequest& given) {
   auto mode = modes.find(given.query.value("resolve-image"));
   if (mode == modes.end()) refuseRequest("resolve-image must be always, changed or never");
   request.resolve = mode->second;
-  if (!given.body.empty()) readDeployBody(base::parseJson(given.body), request);
+  readDeployBody(body, request);
   return request;
 }
 

@@ -6,6 +6,7 @@
 #include <set>
 #include <string>
 
+#include "clients/api/stacks.h"
 #include "cluster/catalog/api_routes.h"
 #include "docker/project_search.h"
 #include "workloads/apps/model/stack.h"
@@ -42,7 +43,7 @@ struct DeployRequest {
   bool isSync = false;  // new files that change no object are no revision
 };
 
-DeployRequest readDeployRequest(const catalog::ApiRequest& request);
+DeployRequest readDeployRequest(const catalog::ApiRequest& request, const api::Deploy& body);
 // Returns a parameter that names a revision.
 std::optional<uint64_t> revisionParameter(const docker::Query& query, const std::string& name);
 

@@ -134,7 +134,7 @@ Revision rollbackTo(const Revision& earlier) {
   return revision;
 }
 
-void writeSource(base::JsonWriter& json, const Source& source) {
+std::pair<docker::Files, docker::Files> textAndBinaryFiles(const Source& source) {
   docker::Files texts, binaries;
   for (const auto& [path, content] : source.files) {
     if (base::isText(content)) {
@@ -143,6 +143,21 @@ void writeSource(base::JsonWriter& json, const Source& source) {
       binaries[path] = base::toBase64(content);
     }
   }
+  return {std::move(texts), std::move(binaries)};
+}
+
+void addBinaryFiles(Source& source, const docker::Files& binaries) {
+  for (const auto& [path, encoded] : binaries) {
+    std::optional<std::string> content = base::fromBase64(encoded);
+    if (!content) throw base::ApiError(400, "BinaryFiles: " + path + " is not valid base64");
+    source.files[path] = std::move(*content);
+  }
+}
+
+namespace {
+
+void writeSource(base::JsonWriter& json, const Source& source) {
+  const auto [texts, binaries] = textAndBinaryFiles(source);
   json.members("Files", texts).members("BinaryFiles", binaries);
   json.members("ComposeFiles", source.composeFiles).members("Profiles", source.profiles);
   json.members("Variables", source.variables).members("Environment", source.environment);
@@ -156,11 +171,7 @@ Source readSource(const rapidjson::Value& json) {
                 textMembers(at(json, "Environment"))};
   if (at(json, "EnvFiles").IsArray()) source.envFiles.named = base::texts(json, "EnvFiles");
   source.envFiles.outer = base::text(json, "OuterEnvFile");
-  for (const auto& [path, encoded] : base::textMap(json, "BinaryFiles")) {
-    std::optional<std::string> content = base::fromBase64(encoded);
-    if (!content) throw base::ApiError(400, "BinaryFiles: " + path + " is not valid base64");
-    source.files[path] = std::move(*content);
-  }
+  addBinaryFiles(source, base::textMap(json, "BinaryFiles"));
   return source;
 }
 
@@ -169,6 +180,8 @@ void writeGitFiles(base::JsonWriter& json, const GitLink& link) {
   if (!link.envFiles.empty()) json.members("EnvFiles", link.envFiles);
   if (!link.included.empty()) json.members("Include", link.included);
 }
+
+}  // namespace
 
 std::string encode(const Stack& stack) {
   base::JsonWriter json;

@@ -117,12 +117,10 @@ std::string encode(const Content& content);
 std::optional<Stack> decodeStack(std::string_view id, std::string_view json);
 std::optional<Content> decodeContent(std::string_view json);
 
-// The members Files, BinaryFiles, ComposeFiles, EnvFiles, OuterEnvFile, Profiles, Variables and
-// Environment, which requests and responses share with the stored form.
-void writeSource(base::JsonWriter& json, const Source& source);
-Source readSource(const rapidjson::Value& json);
-// Writes the members Files, EnvFiles and Include of a link.
-void writeGitFiles(base::JsonWriter& json, const GitLink& link);
+// JSON cannot hold every file. The second result has those that are not text, in base64.
+std::pair<docker::Files, docker::Files> textAndBinaryFiles(const Source& source);
+// Throws base::ApiError if a value is not base64.
+void addBinaryFiles(Source& source, const docker::Files& binaries);
 
 inline constexpr catalog::ObjectKind<Stack> stackKind{
     "stack/", [](std::string_view id, const auto& stored) { return decodeStack(id, stored.value); },

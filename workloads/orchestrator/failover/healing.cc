@@ -174,7 +174,7 @@ base::Task<> Healing::carryOut(std::string container,
   trouble.backoff.fail(parts_.loop.now());
 }
 
-std::string Healing::forecast(const std::optional<cluster::NodeId>& node) const {
+api::FailoverPlan Healing::forecast(const std::optional<cluster::NodeId>& node) const {
   return rules_.forecast(node);
 }
 

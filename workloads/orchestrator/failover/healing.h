@@ -13,6 +13,7 @@
 
 #include "base/backoff.h"
 #include "base/status.h"
+#include "clients/api/placement.h"
 #include "cluster/catalog/container_index.h"
 #include "cluster/catalog/controller.h"
 #include "cluster/catalog/locator.h"
@@ -56,7 +57,7 @@ class Healing {
 
   // What would be made again elsewhere if a node was lost, and where, and why the rest would not:
   // JSON. Of this node; of all if there is none.
-  std::string forecast(const std::optional<cluster::NodeId>& node) const;
+  api::FailoverPlan forecast(const std::optional<cluster::NodeId>& node) const;
 
   // Recreates a container on this node, which its volume has moved to, and returns the new ID. The
   // old one is removed when its node hears of that. The code is 404 if it does not exist any more.

@@ -89,9 +89,8 @@ std::vector<std::string> HealingRules::leftBehind(const cluster::NodeId& node,
   return left;
 }
 
-std::string HealingRules::forecast(const std::optional<cluster::NodeId>& node) const {
-  base::JsonWriter json;
-  json.object().list("Containers");
+api::FailoverPlan HealingRules::forecast(const std::optional<cluster::NodeId>& node) const {
+  api::FailoverPlan plan;
   for (const cluster::Node& each : parts_.nodes.nodes()) {
     if (node && *node != each.id) continue;
     // The oldest first: what others use was made before them.
@@ -107,12 +106,11 @@ std::string HealingRules::forecast(const std::optional<cluster::NodeId>& node) c
     for (const catalog::ContainerIndex::Entry* container : containers) {
       std::string why;
       std::string to = placeFor(*container, places, why);
-      json.object().member("Name", calledName(*container)).member("Id", container->first);
-      json.member("From", each.name).member("To", to).member("Reason", why).endObject();
+      plan.containers.push_back({calledName(*container), container->first, each.name, to, why});
       places[container->first] = std::move(to);
     }
   }
-  return json.endList().endObject().text();
+  return plan;
 }
 
 std::string HealingRules::placeFor(const catalog::ContainerIndex::Entry& container,

@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "clients/api/placement.h"
 #include "cluster/catalog/container_index.h"
 #include "cluster/catalog/locator.h"
 #include "cluster/nodes.h"
@@ -45,7 +46,7 @@ class HealingRules {
   std::vector<std::string> leftBehind(const cluster::NodeId& node,
                                       const std::map<std::string, Healed>& gone) const;
   // See Healing::forecast.
-  std::string forecast(const std::optional<cluster::NodeId>& node) const;
+  api::FailoverPlan forecast(const std::optional<cluster::NodeId>& node) const;
 
  private:
   std::string tiedItself(const std::string& container, const cluster::NodeId& node) const;

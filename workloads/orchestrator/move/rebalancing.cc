@@ -69,44 +69,36 @@ base::Task<base::HttpReply> Rebalancing::run(RebalanceSelection selection, std::
 
 base::Task<std::string> Rebalancing::runHere(RebalanceSelection selection) {
   std::vector<Moved> moved = co_await evenOut(std::move(selection), true);
-  base::JsonWriter json;
-  json.object().list("Moved");
+  api::RebalanceResult result;
   for (const Moved& each : moved) {
-    if (each.newId.empty()) continue;
-    json.object().member("Name", each.name).member("Id", each.newId).member("OldId", each.id);
-    json.member("From", each.from).member("To", each.to).member("Reason", each.why).endObject();
+    if (!each.newId.empty())
+      result.moved.push_back({each.name, each.newId, each.from, each.to, each.why, each.id});
+    if (!each.failed.empty())
+      result.failed.push_back({each.name, each.id, each.from, each.to, each.failed});
   }
-  json.endList().list("Failed");
-  for (const Moved& each : moved) {
-    if (each.failed.empty()) continue;
-    json.object().member("Name", each.name).member("Id", each.id).member("From", each.from);
-    json.member("To", each.to).member("Reason", each.failed).endObject();
-  }
-  co_return json.endList().endObject().text();
+  co_return base::encodeJson(result);
 }
 
-base::Task<std::string> Rebalancing::plan(RebalanceSelection selection) {
+base::Task<api::RebalancePlan> Rebalancing::plan(RebalanceSelection selection) {
   Round round{std::move(selection)};
-  base::JsonWriter json;
-  json.object().list("Planned");
+  api::RebalancePlan plan;
   while (round.assumed.size() < maxMoves && parts_.nodes.clustered()) {
     std::optional<scheduler::Move> move = co_await nextMove(round);
     if (!move) break;
     const Relocation::Entry& container = *parts_.index.find(move->container).entry;
-    json.object().member("Name", calledName(container)).member("Id", container.first);
-    json.member("From", nodeOf(move->from)->name).member("To", nodeOf(move->to)->name);
-    json.member("Reason", move->why);
-    json.member("Labeled", asksForRebalancing(container.second.labels)).endObject();
+    plan.planned.push_back({calledName(container), container.first, nodeOf(move->from)->name,
+                            nodeOf(move->to)->name, move->why});
+    plan.planned.back().isLabeled = asksForRebalancing(container.second.labels);
     round.stay.insert(move->container);
     round.assumed.push_back(std::move(*move));
   }
-  json.endList().list("Skipped");
-  writeSkipped(json, round.selection);
-  co_return json.endList().endObject().text();
+  plan.skipped = pinned(round.selection);
+  co_return plan;
 }
 
 // Lists the selected containers that cannot move, whatever the load is.
-void Rebalancing::writeSkipped(base::JsonWriter& json, const RebalanceSelection& selection) const {
+std::vector<api::PinnedContainer> Rebalancing::pinned(const RebalanceSelection& selection) const {
+  std::vector<api::PinnedContainer> all;
   size_t explained = 0;
   for (const cluster::Node& node : parts_.nodes.nodes()) {
     if (!node.up || explained >= maxExplained) continue;
@@ -124,12 +116,11 @@ void Rebalancing::writeSkipped(base::JsonWriter& json, const RebalanceSelection&
                               : policy.why();
         if (unit.size() > 1) why = "it must run with another container";
         if (parts_.index.globals().contains(id)) why = "it runs on every node";
-        if (why.empty()) continue;
-        json.object().member("Name", calledName(known)).member("Id", id);
-        json.member("Node", node.name).member("Reason", why).endObject();
+        if (!why.empty()) all.push_back({calledName(known), id, node.name, why});
       }
     }
   }
+  return all;
 }
 
 // Moves one container after the other until no move helps. Other callers wait meanwhile.

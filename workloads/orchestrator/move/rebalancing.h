@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "base/json.h"
+#include "clients/api/placement.h"
 #include "cluster/catalog/container_index.h"
 #include "cluster/catalog/controller.h"
 #include "cluster/catalog/locator.h"
@@ -53,7 +54,7 @@ class Rebalancing {
   // Does the same on the leader, and returns the body of the response.
   base::Task<std::string> runHere(RebalanceSelection selection);
   // Returns the JSON of a dry run, which assumes that each move succeeds.
-  base::Task<std::string> plan(RebalanceSelection selection);
+  base::Task<api::RebalancePlan> plan(RebalanceSelection selection);
 
  private:
   using Moved = Relocation::Moved;
@@ -75,7 +76,7 @@ class Rebalancing {
   base::Task<std::vector<Moved>> evenOut(RebalanceSelection selection, bool isRequested);
   base::Task<std::optional<scheduler::Move>> nextMove(Round& round);
   Candidates candidates(const Round& round) const;
-  void writeSkipped(base::JsonWriter& json, const RebalanceSelection& selection) const;
+  std::vector<api::PinnedContainer> pinned(const RebalanceSelection& selection) const;
   std::optional<cluster::Node> nodeOf(const std::string& id) const;
   base::Task<bool> isWell(std::string container);
 

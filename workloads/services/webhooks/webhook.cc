@@ -65,12 +65,6 @@ std::string webhookFault(std::string_view text) {
   return scaleFault(json, false);
 }
 
-std::optional<uint64_t> replicasIn(std::string_view message, const char* member) {
-  const rapidjson::Document json = base::parseJson(message);
-  const rapidjson::Value* asked = base::member(json, member);
-  return asked && asked->IsUint64() ? std::optional(asked->GetUint64()) : std::nullopt;
-}
-
 std::optional<Webhook> decodeWebhook(std::string_view id, std::string_view text) {
   const rapidjson::Document json = base::parseJson(text);
   if (id.empty() || !webhookFault(text).empty()) return std::nullopt;

@@ -45,8 +45,6 @@ std::string webhookId(std::string_view token);
 //   {"Action": "sync", "Stack": "shop"}
 //   {"Action": "scale-pool", "Pool": "workers", "By": 1, "Min": 0, "Max": 10}
 std::string webhookFault(std::string_view json);
-// Returns the number that a caller asks for, as in {"Replicas": 3}, or nothing if there is none.
-std::optional<uint64_t> replicasIn(std::string_view message, const char* member = "Replicas");
 // Of such a request, or of what encode() made. Nothing for anything else.
 std::optional<Webhook> decodeWebhook(std::string_view id, std::string_view json);
 // As it is kept, and shown: with its ID and CreatedAt.

@@ -30,7 +30,9 @@ base::Task<> Webhooks::requireUnprotectedTarget(const Webhook& hook) const {
   if (!hook.service.empty()) co_await parts_.edits.access().requireUnprotected(hook.service);
 }
 
-base::Task<std::string> Webhooks::create(std::string request, catalog::Principal creator) {
+base::Task<api::WebhookToken> Webhooks::create(api::NewWebhook body, catalog::Principal creator) {
+  // A stored webhook has the members of its request.
+  const std::string request = base::encodeRequest(body);
   std::string fault = webhookFault(request);
   if (!fault.empty()) throw ApiError(400, fault);
   std::string token(cluster::makeTokenSecret().reveal());
@@ -52,67 +54,67 @@ base::Task<std::string> Webhooks::create(std::string request, catalog::Principal
   if (hook.action == Webhook::Action::scalePool && !pools_.exists(hook.pool))
     throw ApiError(404, "no such pool: " + hook.pool);
   co_await parts_.store.create(webhookKind, hook.id, hook);
-  base::JsonWriter json;
-  co_return json.object().member("ID", hook.id).member("Token", token).endObject().text() + "\n";
+  api::WebhookToken created{hook.id, token};
+  co_return created;
 }
 
-base::Task<std::string> Webhooks::remove(std::string id, Rights rights) {
+// A non-admin may remove a restricted webhook whose target has become protected.
+base::Task<> Webhooks::admit(std::string id) const {
   const std::optional<Webhook> hook = parts_.store.get(webhookKind, id);
-  if (!hook) throw ApiError(404, "no such webhook");
-  if (rights == Rights::member && !hook->isRestricted) co_await requireUnprotectedTarget(*hook);
-  co_await parts_.store.erase(webhookKind, id);
-  co_return "";
+  if (hook && !hook->isRestricted) co_await requireUnprotectedTarget(*hook);
 }
 
-std::string Webhooks::list() const {
-  base::JsonWriter json;
-  json.list();
+base::Task<> Webhooks::remove(std::string id) {
+  if (!parts_.store.get(webhookKind, id)) throw ApiError(404, "no such webhook");
+  co_await parts_.store.erase(webhookKind, id);
+}
+
+std::vector<api::Webhook> Webhooks::list() const {
+  std::vector<api::Webhook> all;
   for (auto& [id, hook] : parts_.store.list(webhookKind)) {
     if (const Service* service = parts_.directory.service(hook.service).object)
       hook.service = service->asked.name;
-    json.raw(encode(hook));
+    all.push_back(base::decodeJson<api::Webhook>(base::parseJson(encode(hook))));
   }
-  return json.endList().text() + "\n";
+  return all;
 }
 
 void Webhooks::addRoutes(catalog::ApiRoutes& routes) {
+  routes.guard(catalog::Target::webhook, std::bind_front(&Webhooks::admit, this));
   constexpr size_t maxWebhook = 64 * 1024;  // bytes
-  routes.add(
-      {"GET", "/drover/webhooks", "webhook.read", "Lists webhooks.", 0, 200, "/drover/hooks"},
-      [this](const auto&) { return list(); });
-  routes.add(
-      {"POST", "/drover/webhooks", "webhook.create",
-       "Creates a webhook and returns its token once. Body: `Action` (`scale`, `scale-pool`, "
-       "`update` or `sync`), `Service`, `Pool`, `Stack`, `By`, `Min`, `Max`.",
-       maxWebhook, 201, "/drover/hooks"},
-      [this](const auto& request) { return create(request.body, request.principal); });
-  routes.declareMembers("Action Service Pool Stack By Min Max");
-  routes.add({"POST", "/drover/webhooks/{id}", "webhook.run",
-              "Runs a webhook. Body: `Replicas` for a scale webhook without `By`, or `Size` for a "
-              "scale-pool webhook without `By`.",
-              maxWebhookBody, 200, "/drover/hooks/{id}"},
-             [this](const auto& request) {
-               return run(request.object, request.body, rightsOf(request.principal));
-             });
-  routes.declareMembers("Replicas Size ...");
-  routes.add(
-      {"DELETE", "/drover/webhooks/{id}", "webhook.remove", "Removes a webhook.", 0, 204,
-       "/drover/hooks/{id}"},
-      [this](const auto& request) { return remove(request.object, rightsOf(request.principal)); });
+  routes.add({"GET", "/drover/webhooks", "webhook.read", catalog::Target::viewed, "Lists webhooks.",
+              0, 200, "/drover/hooks"},
+             [this](const auto&) { return list(); });
+  routes.add<api::NewWebhook>(
+      {"POST", "/drover/webhooks", "webhook.create", catalog::Target::inBody,
+       "Creates a webhook and returns its token once.", maxWebhook, 201, "/drover/hooks"},
+      [this](const auto& request, const auto& body) { return create(body, request.principal); });
+  routes.add<api::WebhookCall>(
+      {"POST", "/drover/webhooks/{id}", "webhook.run", catalog::Target::webhook,
+       "Runs a webhook. The body may also be a registry's notice of a push.", maxWebhookBody, 200,
+       "/drover/hooks/{id}", true, catalog::UnknownMembers::ignored},
+      [this](const auto& request, const auto&) {
+        return run(request.object, request.body, rightsOf(request.principal));
+      });
+  routes.add({"DELETE", "/drover/webhooks/{id}", "webhook.remove", catalog::Target::webhook,
+              "Removes a webhook.", 0, 204, "/drover/hooks/{id}"},
+             [this](const auto& request) { return remove(request.object); });
 }
 
 base::Task<std::string> Webhooks::call(std::string id, std::string body) {
-  return run(std::move(id), std::move(body), Rights::admin);
+  const api::WebhookResult result = co_await run(std::move(id), std::move(body), Rights::admin);
+  co_return base::encodeJson(result) + "\n";
 }
 
 // It has the lesser of the rights of its creator and of its caller.
-base::Task<std::string> Webhooks::run(std::string id, std::string body, Rights rights) {
+base::Task<api::WebhookResult> Webhooks::run(std::string id, std::string body, Rights rights) {
   std::optional<Webhook> hook = parts_.store.get(webhookKind, id);
   if (!hook) throw ApiError(404, "no such webhook");
   if (rights == Rights::member) hook->isRestricted = true;
   if (hook->isRestricted) co_await requireUnprotectedTarget(*hook);
+  const auto asked = base::decodeJson<api::WebhookCall>(base::parseJson(body));
   if (hook->action == Webhook::Action::scalePool)
-    co_return co_await scalePool(std::move(*hook), std::move(body));
+    co_return co_await scalePool(std::move(*hook), asked.size);
   Done done;
   if (hook->action == Webhook::Action::sync) {
     stacks_->requireLink(hook->stack);
@@ -120,16 +122,15 @@ base::Task<std::string> Webhooks::run(std::string id, std::string body, Rights r
   } else if (hook->action == Webhook::Action::update) {
     done = co_await beginUpdates(*hook, std::move(body));
   } else {
-    std::optional<uint64_t> asked = replicasIn(body);
-    if (hook->by == 0 && !asked)
+    if (hook->by == 0 && !asked.replicas)
       throw ApiError(400, "the number of tasks is required, such as {\"Replicas\": 3}");
-    done = co_await scale(std::move(*hook), asked.value_or(0));
+    done = co_await scale(*hook, asked.replicas.value_or(0));
   }
-  base::JsonWriter json;
-  json.object().members("Services", done.services);
-  if (hook->action == Webhook::Action::sync) json.member("Stack", hook->stack);
-  if (done.isScaled) json.member("Replicas", done.replicas);
-  co_return json.endObject().text() + "\n";
+  api::WebhookResult result;
+  result.services = done.services;
+  if (hook->action == Webhook::Action::sync) result.stack = hook->stack;
+  if (done.isScaled) result.replicas = done.replicas;
+  co_return result;
 }
 
 base::Task<Webhooks::Done> Webhooks::scale(Webhook hook, uint64_t asked) {
@@ -153,18 +154,17 @@ base::Task<Webhooks::Done> Webhooks::scale(Webhook hook, uint64_t asked) {
   co_return done;
 }
 
-base::Task<std::string> Webhooks::scalePool(Webhook hook, std::string body) {
-  const std::optional<uint64_t> asked = replicasIn(body, "Size");
+base::Task<api::WebhookResult> Webhooks::scalePool(Webhook hook, std::optional<uint64_t> asked) {
   if (hook.by == 0 && !asked)
     throw ApiError(400, "the number of hosts is required, such as {\"Size\": 3}");
   PoolScaler::Size next = [&](uint64_t present) { return hook.scaled(present, asked.value_or(0)); };
-  const std::string pool = co_await pools_.scale(hook.pool, std::move(next));
-  // The caller has only a token, so it learns nothing else about the pool.
-  const uint64_t size = replicasIn(pool, "Size").value_or(0);
+  const uint64_t size = co_await pools_.scale(hook.pool, std::move(next));
   parts_.log.info("pool scaled by a webhook",
                   {{"pool", hook.pool}, {"webhook", hook.id}, {"to", size}});
-  base::JsonWriter json;
-  co_return json.object().member("Pool", hook.pool).member("Size", size).endObject().text() + "\n";
+  api::WebhookResult result;
+  result.pool = hook.pool;
+  result.size = size;
+  co_return result;
 }
 
 base::Task<Webhooks::Done> Webhooks::beginUpdates(Webhook hook, std::string notice) {

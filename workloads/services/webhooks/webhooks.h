@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "clients/api/webhooks.h"
 #include "cluster/catalog/api_routes.h"
 #include "cluster/catalog/object_store.h"
 #include "workloads/services/store/image_update.h"
@@ -34,8 +35,8 @@ class GitStacks {
 struct PoolScaler {
   using Size = std::function<uint64_t(uint64_t present)>;
   std::function<bool(const std::string& pool)> exists;
-  // Sets the size, within the pool's own bounds, and returns the pool as JSON.
-  std::function<base::Task<std::string>(std::string pool, Size size)> scale;
+  // Sets the size, within the pool's own bounds, and returns the new size.
+  std::function<base::Task<uint64_t>(std::string pool, Size size)> scale;
 };
 
 class Webhooks {
@@ -70,13 +71,14 @@ class Webhooks {
     bool isScaled = false;                   // one was, to so many tasks
     uint64_t replicas = 0;
   };
-  base::Task<std::string> create(std::string request, catalog::Principal creator);
-  base::Task<std::string> remove(std::string id, Rights rights);
-  base::Task<std::string> run(std::string id, std::string body, Rights rights);
+  base::Task<api::WebhookToken> create(api::NewWebhook body, catalog::Principal creator);
+  base::Task<> admit(std::string id) const;
+  base::Task<> remove(std::string id);
+  base::Task<api::WebhookResult> run(std::string id, std::string body, Rights rights);
   base::Task<> requireUnprotectedTarget(const Webhook& hook) const;
-  std::string list() const;
+  std::vector<api::Webhook> list() const;
   base::Task<Done> scale(Webhook hook, uint64_t asked);
-  base::Task<std::string> scalePool(Webhook hook, std::string body);
+  base::Task<api::WebhookResult> scalePool(Webhook hook, std::optional<uint64_t> asked);
   base::Task<Done> beginUpdates(Webhook hook, std::string notice);
   base::Task<> update(std::string service);
 

@@ -70,9 +70,6 @@ Test(webhooks, scale_within_their_bounds) {
   cr_expect(any.scaled(3, 4) == 4 && any.scaled(3, 0) == 2 && any.scaled(3, UINT64_MAX) == 5);
   Webhook pool = *decodeWebhook("id", R"({"Action":"scale-pool","Pool":"p","By":-1})");
   cr_expect_eq(pool.scaled(1, 0), 0, "a pool may be empty");
-  cr_expect(replicasIn(R"({"Replicas":7})") == 7);
-  for (const char* none : {"", "7", "{}", R"({"Replicas":-1})", R"({"Replicas":"7"})"})
-    cr_expect_not(replicasIn(none), "%s", none);
 }
 
 Test(push_notices, of_each_registry_are_understood) {
