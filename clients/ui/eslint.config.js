@@ -3,7 +3,7 @@ import hooks from "eslint-plugin-react-hooks";
 import typescript from "typescript-eslint";
 
 export default typescript.config(
-  { ignores: ["dist", "test-results"] },
+  { ignores: ["dist", "test-results", "src/api/drover.d.ts"] },
   js.configs.recommended,
   typescript.configs.strict,
   hooks.configs["recommended-latest"],

@@ -50,6 +50,8 @@ else()
   file(CONFIGURE OUTPUT ${ui_list} CONTENT "@ui_lines@\n" @ONLY)
 
   set(ui_copy ${CMAKE_CURRENT_BINARY_DIR}/ui)
+  # "npm run check" generates types from ../api/openapi.json.
+  configure_file(clients/api/openapi.json api/openapi.json COPYONLY)
   set(ui_dist ${ui_copy}/dist)
   set(ui_inputs ${CMAKE_CURRENT_BINARY_DIR}/ui.stamp)
   # While AUTO skips the UI, index.html is missing, so the next build tries again.

@@ -1,7 +1,7 @@
 // An action describes one dialog. Buttons, menus and the palette all open it in the same way.
 
 import type { ReactNode } from "react";
-import type { Permission } from "../api/access";
+import type { Permission } from "../api/types";
 import { messageOf } from "../api/client";
 import { connection } from "../api/live";
 import type { Progress } from "../api/operations";

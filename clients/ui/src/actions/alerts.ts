@@ -1,5 +1,5 @@
 import { path, post } from "../api/client";
-import type { AlertRule } from "../api/types";
+import type { AlertRule } from "../api/drover";
 import { docker, option } from "../model/commands";
 import { action, type Action } from "./action";
 

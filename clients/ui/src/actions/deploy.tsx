@@ -1,7 +1,7 @@
 // Dialogs that show a plan before they change a stack.
 
 import type { ReactElement, ReactNode } from "react";
-import type { StackRecord } from "../api/apps";
+import type { Stack as StackRecord } from "../api/drover";
 import { deploy, usePlan, type Deployment } from "../api/deploy";
 import { Obstacle } from "../components/Obstacle";
 import { PlanView, type ConsentProps } from "../components/PlanView";

@@ -1,5 +1,6 @@
 import { get, path, post, remove } from "../api/client";
-import type { Network, Route } from "../api/types";
+import type { Backend, Resolution } from "../api/drover";
+import type { Network } from "../api/types";
 import { Lines } from "../components/values";
 import { Explained } from "../components/Why";
 import { docker, option } from "../model/commands";
@@ -69,14 +70,7 @@ export function lookUpName(containers: string[]): Action {
     },
     command: ({ name, from }) => docker("drover dns lookup", option("--from", from), name || "NAME"),
     async run({ name, from }) {
-      type Answer = {
-        Name: string;
-        IPv4Address: string;
-        VirtualIP?: string;
-        Answered: boolean;
-        Reason: string;
-      };
-      const { Containers } = await get<{ Containers: Answer[] }>("/drover/dns", {
+      const { Containers } = await get<Resolution>("/drover/dns", {
         query: { name, as: from },
       });
       const found = Containers.map(
@@ -102,7 +96,7 @@ function withScheme(url: string): string {
   return url.includes("://") || url === "URL" ? url.trim() : `http://${url.trim()}`;
 }
 
-export function setWeight({ Name, Weight }: Route["Servers"][number]): Action {
+export function setWeight({ Id, Name = Id, Weight }: Backend): Action {
   return action({
     label: "Set weight",
     permission: "deploy",

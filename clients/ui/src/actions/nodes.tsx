@@ -4,7 +4,8 @@ import { path, post, remove } from "../api/client";
 import { updateSpec } from "../api/operations";
 import { useClusterNodes, useContainers, useServices, useVolumeStatuses } from "../api/queries";
 import { environment } from "../api/session";
-import type { Availability, ClusterNode, FailoverPlan } from "../api/types";
+import type { FailoverPlan, IssuedJoinToken } from "../api/drover";
+import type { Availability, ClusterNode } from "../api/types";
 import { Loaded } from "../components/states";
 import { Command } from "../components/values";
 import { Steps, type Step } from "../components/Why";
@@ -188,7 +189,7 @@ export function addNode(address: string): Action {
     command: ({ labels }) =>
       docker("drover node add root@HOST --package drover.deb", option("--label", lines(labels))),
     async run({ life, labels }) {
-      const { Token } = await post<{ Token: string }>("/drover/join-tokens", {
+      const { Token } = await post<IssuedJoinToken>("/drover/join-tokens", {
         body: { ValidFor: life, Labels: parseLabels(labels) },
       });
       return (

@@ -1,5 +1,5 @@
 import { path, post, remove } from "../api/client";
-import type { Pool } from "../api/providers";
+import type { Pool } from "../api/drover";
 import { combined } from "../model/changes";
 import { docker, option } from "../model/commands";
 import { defaultPool, needsApi, poolChange, poolFields } from "../model/pools";

@@ -3,6 +3,7 @@
 import { useQuery } from "@tanstack/react-query";
 import { useState, type ReactElement } from "react";
 import { get, post } from "../api/client";
+import type { RebalancePlan, RebalanceResult } from "../api/drover";
 import { queryClient } from "../api/queries";
 import { Check } from "../components/buttons";
 import { Obstacle } from "../components/Obstacle";
@@ -11,19 +12,6 @@ import { Steps, type Step } from "../components/Why";
 import { docker } from "../model/commands";
 import { count } from "../model/format";
 import { action } from "./action";
-
-interface Move {
-  Id: string;
-  Name: string;
-  From: string;
-  To: string;
-  Reason: string;
-}
-
-interface RebalancePlan {
-  Planned: (Move & { Labeled: boolean })[];
-  Skipped: { Name: string; Reason: string }[];
-}
 
 const route = "/drover/rebalance";
 
@@ -91,7 +79,7 @@ export const rebalance = action({
     const shown = queryClient.getQueryData<RebalancePlan>(planKey(!!all))?.Planned ?? [];
     // Without its list, the request would select the containers by itself.
     if (shown.length === 0) throw new Error("The plan is missing. Open this dialog again.");
-    const { Moved, Failed } = await post<{ Moved: Move[]; Failed: Move[] }>(route, {
+    const { Moved, Failed } = await post<RebalanceResult>(route, {
       query: { all: all ? 1 : undefined, containers: shown.map((each) => each.Id).join() },
     });
     const steps = [

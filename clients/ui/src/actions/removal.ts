@@ -1,4 +1,4 @@
-import type { Permission } from "../api/access";
+import type { Permission } from "../api/types";
 import { remove } from "../api/client";
 import { action, type Action } from "./action";
 

@@ -1,6 +1,7 @@
 import type { ReactElement } from "react";
 import { ApiError, path, post, remove } from "../api/client";
 import { updateSpec } from "../api/operations";
+import type { WebhookToken } from "../api/drover";
 import type { Service, ServiceSpec } from "../api/types";
 import { Command } from "../components/values";
 import { docker, option, splitWords } from "../model/commands";
@@ -214,7 +215,7 @@ export function autoscaleService(service: Service): Action | undefined {
 }
 
 export async function addWebhook(body: object): Promise<ReactElement> {
-  const { Token } = await post<{ Token: string }>("/drover/webhooks", { body });
+  const { Token } = await post<WebhookToken>("/drover/webhooks", { body });
   return (
     <>
       <p>Call this path with POST. It is shown only once.</p>

@@ -1,4 +1,5 @@
 import { post } from "../api/client";
+import type { AddedBackupTarget } from "../api/drover";
 import { Command } from "../components/values";
 import { docker, option } from "../model/commands";
 import { action, type Action } from "./action";
@@ -118,7 +119,7 @@ export const addBackupTarget = action({
     ),
   async run({ name, url, credentials, hostKey }) {
     const body = { Name: name, URL: url, Credentials: credentials, HostKey: hostKey };
-    const { RecoveryKey } = await post<{ RecoveryKey?: string }>("/drover/backup/targets", { body });
+    const { RecoveryKey } = await post<AddedBackupTarget>("/drover/backup/targets", { body });
     if (!RecoveryKey) return undefined;
     return (
       <>

@@ -1,6 +1,6 @@
 import { path, post, remove, send } from "../api/client";
 import { runJob, saveFile } from "../api/operations";
-import type { Snapshot, VolumeStatus } from "../api/types";
+import type { Snapshot, VolumeStatus } from "../api/drover";
 import { Lines } from "../components/values";
 import { docker, option } from "../model/commands";
 import { labelChanges, labelLines, lines, parseLabels } from "../model/input";

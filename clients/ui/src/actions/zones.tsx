@@ -1,7 +1,7 @@
 import { useMutation } from "@tanstack/react-query";
 import type { ReactElement } from "react";
 import { path, post, remove } from "../api/client";
-import type { Zone, ZoneName } from "../api/providers";
+import type { Zone, ZoneName } from "../api/drover";
 import { Failure } from "../components/states";
 import { None } from "../components/values";
 import { Steps } from "../components/Why";

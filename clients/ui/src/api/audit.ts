@@ -1,4 +1,4 @@
-import type { AuditEntry } from "./access";
+import type { AuditEntry } from "./drover";
 import { send, type Query } from "./client";
 
 export const auditPageSize = 200;

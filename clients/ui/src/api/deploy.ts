@@ -1,8 +1,8 @@
 // Requests that create a revision of a stack, and their dry runs.
 
 import { keepPreviousData, useQuery, type UseQueryResult } from "@tanstack/react-query";
-import { pathsKept, type Consent } from "../model/deploy";
-import type { Plan, StackFiles, StackRecord } from "./apps";
+import { noFiles, pathsKept, type Consent } from "../model/deploy";
+import type { ExportedStack, Plan, Stack as StackRecord, StackFiles } from "./drover";
 import { ApiError, get, path, post, type Query } from "./client";
 import { queryClient } from "./queries";
 
@@ -60,8 +60,8 @@ export function useStackFiles({ Name, Revision }: StackRecord): UseQueryResult<S
     async queryFn(): Promise<StackFiles> {
       const route = path`/drover/stacks/${Name}`;
       if (Revision > 0) return get(`${route}/files`, { query: { revision: Revision } });
-      const { File } = await get<{ File: string }>(`${route}/export`);
-      return { Revision, Files: { "compose.yaml": File }, Variables: {} };
+      const { File } = await get<ExportedStack>(`${route}/export`);
+      return { ...noFiles, Files: { "compose.yaml": File } };
     },
     placeholderData: keepPreviousData,
   });

@@ -1,7 +1,8 @@
 // Who the user is and what they may do. The server enforces it; the UI only hides what would be refused.
 
 import { areBlanked, switchableEnvironments } from "../model/access";
-import type { Identity, Permission, Revoked } from "./access";
+import type { Identity, Revocation } from "./drover";
+import type { Permission } from "./types";
 import { ApiError, get, onRefusal, post } from "./client";
 import { environment, isSignedOut, keepSession, onSessionChange } from "./session";
 import { createStore } from "./store";
@@ -77,7 +78,7 @@ export function followIdentity(): void {
 }
 
 /** Shows the sign-in page after the user has ended their own session. */
-export function endSession(text: string, { Unreachable }: Revoked): void {
+export function endSession(text: string, { Unreachable }: Revocation): void {
   keepSession("");
   sessionStorage.clear();
   farewell.set({ text, unreachable: Unreachable });
@@ -85,5 +86,5 @@ export function endSession(text: string, { Unreachable }: Revoked): void {
 }
 
 export async function signOut(): Promise<void> {
-  endSession("You have signed out.", await post<Revoked>("/drover/access/logout"));
+  endSession("You have signed out.", await post<Revocation>("/drover/access/logout"));
 }

@@ -3,14 +3,15 @@
 import { Demultiplexer, LineSplitter } from "../model/frames";
 import { ApiError, get, path, post, send } from "./client";
 import { openStream } from "./stream";
-import type { Job, Versioned } from "./types";
+import type { Job } from "./drover";
+import type { Versioned } from "./types";
 import { keepWarnings } from "./warnings";
 
 export type Progress = (text: string) => void;
 
 /** Starts a storage job, and waits for its end. The job continues if the page is closed. */
 export async function runJob(route: string, body: object, progress: Progress): Promise<Job> {
-  const { ID } = await post<{ ID: string }>(route, { body });
+  const { ID } = await post<Job>(route, { body });
   for (;;) {
     const job = await get<Job>(path`/drover/jobs/${ID}`);
     if (job.State !== "running") keepWarnings(job);

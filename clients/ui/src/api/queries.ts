@@ -6,7 +6,17 @@ import { useMemo } from "react";
 import { environmentOf } from "../model/access";
 import { get, type Query } from "./client";
 import { hasNodes, may } from "./identity";
-import type { Pool, Zone } from "./providers";
+import type {
+  AlertList,
+  Balancer,
+  ContainerStats,
+  NodeStats,
+  Pool,
+  RouteStats,
+  Stats,
+  VolumeStatus,
+  Zone,
+} from "./drover";
 import { environment } from "./session";
 import type * as api from "./types";
 
@@ -110,15 +120,15 @@ export function useVolumes(): UseQueryResult<{ Volumes: api.Volume[] | null; War
   return useRead("volume", "/volumes");
 }
 
-export function useVolumeStatuses(): UseQueryResult<api.VolumeStatus[]> {
+export function useVolumeStatuses(): UseQueryResult<VolumeStatus[]> {
   return useClusterRead("volume", "/drover/volumes", { every: 10 });
 }
 
-export function useRoutes(): UseQueryResult<{ Routes: api.Route[]; Errors: string[] }> {
+export function useRoutes(): UseQueryResult<Balancer> {
   return useClusterRead("service", "/drover/balance", { every: 10 });
 }
 
-export function useAlerts(): UseQueryResult<{ Alerts: api.Alert[] }> {
+export function useAlerts(): UseQueryResult<AlertList> {
   return useClusterRead("alert", "/drover/alerts", { every: 10 });
 }
 
@@ -131,14 +141,14 @@ export function useZones(every = 10): UseQueryResult<Zone[]> {
 }
 
 export interface Usage {
-  nodes: Map<string, api.Stats["Nodes"][number]>;
-  containers: Map<string, api.Stats["Containers"][number]>;
-  routes: Map<string, api.Stats["Routes"][number]>;
+  nodes: Map<string, NodeStats>;
+  containers: Map<string, ContainerStats>;
+  routes: Map<string, RouteStats>;
 }
 
 /** Returns the latest samples by ID, and those of routes by name. */
 export function useUsage(): Usage {
-  const stats = useRead<api.Stats>("stats", "/drover/stats", { every: 10 }).data;
+  const stats = useRead<Stats>("stats", "/drover/stats", { every: 10 }).data;
   return useMemo(
     () => ({
       nodes: new Map(stats?.Nodes.map((each) => [each.ID, each])),

@@ -1,6 +1,7 @@
 // The requests of a sign-in.
 
 import { post } from "./client";
+import type { OAuthRedirect, SignedIn } from "./drover";
 import { keepSession } from "./session";
 
 const flowKey = "drover.sign-in";
@@ -19,14 +20,14 @@ function hexadecimal(bytes: Uint8Array): string {
 
 /** The response also sets the cookie with the other half of the session. */
 export async function signIn(verb: "password" | "invitation" | "finish", body: object): Promise<void> {
-  keepSession((await post<{ Session: string }>(`/drover/login/${verb}`, { body })).Session);
+  keepSession((await post<SignedIn>(`/drover/login/${verb}`, { body })).Session ?? "");
 }
 
 export async function goToProvider(provider: string, rest: Omit<Flow, "verifier">): Promise<void> {
   const verifier = hexadecimal(crypto.getRandomValues(new Uint8Array(32)));
   const digest = await crypto.subtle.digest("SHA-256", new TextEncoder().encode(verifier));
   const body = { Provider: provider, Challenge: hexadecimal(new Uint8Array(digest)), Return: "ui" };
-  const { URL } = await post<{ URL: string }>("/drover/login/start", { body });
+  const { URL } = await post<OAuthRedirect>("/drover/login/start", { body });
   sessionStorage.setItem(flowKey, JSON.stringify({ verifier, ...rest }));
   location.assign(URL);
 }

@@ -1,6 +1,8 @@
-// The parts of the API's responses that the UI reads. Docker's own are those of API version 1.41.
+// The parts of Docker's responses that the UI reads, as of API version 1.41, and names for parts of drover's.
+// drover.d.ts has the types of drover's own routes; `npm run types` generates it from the OpenAPI document.
 
 import type { Probe } from "../model/health";
+import type { Identity, Pool, SignInProvider, Zone } from "./drover";
 
 export type Labels = Record<string, string>;
 
@@ -164,142 +166,14 @@ export interface EngineEvent {
   Node?: string;
 }
 
-export interface Finding {
-  Check: string;
-  Status: string;
-  Node: string;
-  Message: string;
-  Remedy: string;
-}
+export type Texts = Record<string, string>;
+export type Permission = Identity["Permissions"][number];
+export type ProviderType = SignInProvider["Type"];
 
-export interface Explanation {
-  Steps: Finding[];
-  Nodes: { Node: string; Eligible: boolean; Reason: string }[];
-  Logs: string[];
-}
-
-export interface Placement {
-  Candidates: { Node: string; Reason: string }[];
-  Rejected: { Node: string; Reason: string }[];
-  Warnings: string[];
-}
-
-export interface FailoverPlan {
-  Containers: { Id: string; Name: string; To: string; Reason: string }[];
-}
-
-export interface Mesh {
-  Error: string;
-  Peers: { ID: string; Name: string; Reachability: string; RoundTripMicroseconds?: number }[];
-}
-
-export interface Route {
-  Name: string;
-  Rule: string;
-  Entries: string[];
-  Error: string;
-  /** An older node reports no state. */
-  State?: "active" | "degraded" | "unavailable" | "invalid";
-  Reason?: string;
-  /** False if the route is not meant to serve, for example because its containers were stopped. */
-  Wanted?: boolean;
-  Servers: Backend[];
-}
-
-export interface Backend {
-  Id: string;
-  Name: string;
-  Weight: number;
-  Stopping: boolean;
-  State?: "serving" | "standby" | "stopping" | "starting" | "unreachable";
-  Reason?: string;
-}
-
-export interface Certificates {
-  Certificates: { Name: string; Hosts: string[]; NotAfter: number; File?: string }[];
-  Orders: { Host: string; State: string; Reason?: string }[];
-}
-
-export interface VolumeStatus {
-  Name: string;
-  Home: string;
-  State: string;
-  Policy: Labels;
-  Replicas: { Node: string; SyncedAt: string }[];
-  LastSnapshot: string;
-  LastBackup: string;
-  LastVerifiedRestore?: string;
-  Group?: string[];
-  LastError: string;
-  Warnings: string[];
-}
-
-export interface Snapshot {
-  ID: string;
-  Name: string;
-  Time: string;
-  Size: number;
-  Diverged: boolean;
-  Nodes: string[];
-  Targets: string[];
-  DamagedOn?: string[];
-  LackedBy?: string;
-}
-
-export interface Job {
-  State: "running" | "done" | "failed" | "canceled";
-  Progress: string;
-  Result: string;
-  Error: string;
-  Warnings: string[];
-}
-
-export interface Stats {
-  Nodes: {
-    ID: string;
-    CPUs: number;
-    CPU: number;
-    Memory: number;
-    MemoryTotal: number;
-    Disk: number;
-    DiskTotal: number;
-  }[];
-  Containers: { ID: string; CPU: number; Memory: number }[];
-  Routes: { Name: string; Requests: number; Errors: number; Latency: number }[];
-}
-
-export interface History {
-  Start: number;
-  Step: number;
-  Series: { Metric: string; Average: (number | null)[] }[];
-  Unreachable: string[];
-}
-
-export interface Alert {
-  ID: string;
-  Rule: string;
-  Object: string;
-  State: "firing" | "resolved";
-  Message: string;
-  Since: number;
-  Resolved: number;
-  Silenced: boolean;
-}
-
-export interface AlertRule {
-  Name: string;
-  Description: string;
-  BuiltIn: boolean;
-  Enabled: boolean;
-  Metric: string;
-  Above: number;
-  For: string;
-  Filter: string;
-}
-
-export interface Silence {
-  ID: string;
-  Rule: string;
-  Object: string;
-  Until: number;
-}
+/** What a pool or a zone passes to its provider. */
+export type Account = Pick<Pool, "Provider" | "Options" | "Secret">;
+export type PoolSettings = Pick<
+  Pool,
+  "Labels" | "Min" | "Max" | "CPU" | "Cooldown" | "NodeNanoCPUs" | "NodeMemory" | "Install"
+>;
+export type ZoneSettings = Pick<Zone, "TTL" | "Private" | "Target">;

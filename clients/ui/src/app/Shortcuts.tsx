@@ -1,6 +1,6 @@
 import type { ReactElement } from "react";
 import { Dialog, Heading, Modal, ModalOverlay } from "react-aria-components";
-import type { Permission } from "../api/access";
+import type { Permission } from "../api/types";
 import { may } from "../api/identity";
 import { Facts } from "../components/values";
 

@@ -27,7 +27,7 @@ import {
   type LucideIcon,
 } from "lucide-react";
 import { lazy, type ComponentType } from "react";
-import type { Permission } from "../api/access";
+import type { Permission } from "../api/types";
 import { identity, may } from "../api/identity";
 import { ContainerPage } from "../pages/containers/ContainerPage";
 import { Containers } from "../pages/containers/Containers";

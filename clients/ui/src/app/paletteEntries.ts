@@ -6,7 +6,7 @@ import { newNetwork, traceUrl } from "../actions/networks";
 import { setAvailability, whatIfNodeFails } from "../actions/nodes";
 import { changeImage, newService, restartService, rollBackService, scaleService } from "../actions/services";
 import { newVolume, takeSnapshot } from "../actions/volumes";
-import type { Permission } from "../api/access";
+import type { Permission } from "../api/types";
 import { useContainers, useIsClustered, useNetworks, useNodes, useRoutes, useServices } from "../api/queries";
 import { displayName, isEndedTask } from "../model/states";
 import { useStacks } from "../pages/stacks/useStacks";

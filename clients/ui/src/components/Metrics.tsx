@@ -1,6 +1,6 @@
 import { lazy, useMemo, type ReactElement } from "react";
 import { useRead } from "../api/queries";
-import type { History } from "../api/types";
+import type { History } from "../api/drover";
 import { useParameter } from "../app/location";
 import * as format from "../model/format";
 import { Choice } from "./buttons";

@@ -1,6 +1,7 @@
 import type { UseQueryResult } from "@tanstack/react-query";
 import { lazy, type ReactElement, type ReactNode } from "react";
-import type { Change, Plan, Texts } from "../api/apps";
+import type { Change, Plan } from "../api/drover";
+import type { Texts } from "../api/types";
 import { changedNames, fieldText, planSummary, planWarnings, type Consent } from "../model/deploy";
 import { sentence } from "../model/format";
 import { Check } from "./buttons";

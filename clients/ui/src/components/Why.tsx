@@ -3,7 +3,7 @@
 import type { UseQueryResult } from "@tanstack/react-query";
 import type { ReactElement } from "react";
 import { useClusterRead, useIsClustered } from "../api/queries";
-import type { Explanation, Finding } from "../api/types";
+import type { Explanation, Finding } from "../api/drover";
 import { sentence, shortName } from "../model/format";
 import { findingTone, type Tone } from "../model/states";
 import { Section } from "./Page";

@@ -2,9 +2,9 @@
 
 import type { ReactNode } from "react";
 import { may } from "../api/identity";
-import type { Account, ProviderDescription } from "../api/providers";
+import type { Provider as ProviderDescription } from "../api/drover";
+import type { Account, DataObject } from "../api/types";
 import { useClusterRead } from "../api/queries";
-import type { DataObject } from "../api/types";
 import { labelLines } from "../model/input";
 import type { Choices } from "../model/providers";
 import { Failure, Warning } from "./states";

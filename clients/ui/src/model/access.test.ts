@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import type { AuditEntry, Identity, User } from "../api/access";
+import type { AuditEntry, Identity, User } from "../api/drover";
 import { areBlanked, rootOf, splitPath, switchableEnvironments } from "./access";
 import { auditRows, outcomeOf } from "./audit";
 import { exceptionOf, limitChanges, riskOf } from "./exceptions";
@@ -86,10 +86,15 @@ describe("users", () => {
 
 describe("the audit log", () => {
   let sequence = 0;
-  const entry = (Request: string, Decision: string, rest: Partial<AuditEntry> = {}): AuditEntry => ({
+  const entry = (
+    Request: string,
+    Decision: AuditEntry["Decision"],
+    rest: Partial<AuditEntry> = {},
+  ): AuditEntry => ({
     Sequence: ++sequence,
     Time: `T${sequence}`,
     Node: "a",
+    Previous: "",
     Request,
     Decision,
     ...rest,

@@ -1,7 +1,7 @@
 // Environments as the frame of the UI needs them. The pages for access control use roles.ts and exceptions.ts.
 
-import type { Identity, Permission } from "../api/access";
-import type { ClusterNode } from "../api/types";
+import type { Identity } from "../api/drover";
+import type { ClusterNode, Permission } from "../api/types";
 
 export const uiRoot = "/drover/ui";
 export const environmentLabel = "io.drover.environment";

@@ -1,11 +1,12 @@
 import { expect, test } from "vitest";
-import type { Change, Plan, Question, StackRecord, TemplateSummary } from "../api/apps";
+import type { Change, Plan, Question, Stack as StackRecord, TemplateSummary } from "../api/drover";
 import type { Service } from "../api/types";
 import { categoriesOf, isInlineImage, isWebLink, searchTemplates } from "./catalog";
 import {
   answerChanges,
   editedSource,
   fieldText,
+  noFiles,
   planObstacle,
   planSummary,
   planWarnings,
@@ -15,10 +16,20 @@ import {
 } from "./deploy";
 import { sourceOf, stacksOf, stackState } from "./stacks";
 
+const blank = {
+  Label: "",
+  Description: "",
+  Default: "",
+  Required: false,
+  Options: [],
+  Pattern: "",
+  Profile: "",
+  Generated: false,
+};
 const questions: Question[] = [
-  { Variable: "HOST", Type: "hostname", Required: true },
-  { Variable: "TITLE", Type: "string", Default: "Blog" },
-  { Variable: "KEY", Type: "password", Required: true, Generated: true },
+  { ...blank, Variable: "HOST", Type: "hostname", Required: true },
+  { ...blank, Variable: "TITLE", Type: "string", Default: "Blog" },
+  { ...blank, Variable: "KEY", Type: "password", Required: true, Generated: true },
 ];
 
 test("only changed variables are sent", () => {
@@ -120,14 +131,17 @@ test("only a current plan without an error can be deployed", () => {
 
 test("an edit keeps the variables that came from a shell, and the choice of env files", () => {
   const saved = {
+    ...noFiles,
     Revision: 1,
-    Files: {},
     EnvFiles: [],
     Variables: { TAG: "2" },
     Environment: { TAG: "1", PASSWORD: "a" },
   };
   expect(editedSource(saved, { "compose.yaml": "" })).toEqual({
     Files: { "compose.yaml": "" },
+    BinaryFiles: {},
+    ComposeFiles: [],
+    Profiles: [],
     EnvFiles: [],
     Environment: { PASSWORD: "a" },
   });

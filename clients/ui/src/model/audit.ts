@@ -1,6 +1,6 @@
 // The audit log as rows.
 
-import type { AuditEntry } from "../api/access";
+import type { AuditEntry } from "../api/drover";
 import type { State } from "./states";
 
 export function entryId({ Node, Sequence }: AuditEntry): string {

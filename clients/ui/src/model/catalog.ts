@@ -1,6 +1,6 @@
 // The content of catalogs is untrusted.
 
-import type { TemplateSummary } from "../api/apps";
+import type { TemplateSummary } from "../api/drover";
 import { compareText } from "./format";
 
 export function templateId({ Catalog, Name }: { Catalog: string; Name: string }): string {

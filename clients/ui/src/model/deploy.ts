@@ -1,11 +1,24 @@
 // Edits of a stack's files, variables and answers, and what they send.
 
-import type { Change, Plan, Question, StackFiles, Texts } from "../api/apps";
+import type { Change, Plan, Question, StackFiles } from "../api/drover";
+import type { Texts } from "../api/types";
 import { quoted } from "./commands";
 import { compareText, count } from "./format";
 
 /** A null removes the variable. Those that are absent keep their value. */
 export type VariableChanges = Record<string, string | null>;
+
+/** The files of a stack without revisions. */
+export const noFiles: StackFiles = {
+  Revision: 0,
+  Files: {},
+  BinaryFiles: {},
+  ComposeFiles: [],
+  Profiles: [],
+  Variables: {},
+  Environment: {},
+  Secrets: [],
+};
 
 export function changedNames(before: Texts, after: Texts): string[] {
   return Object.keys({ ...before, ...after })

@@ -1,6 +1,7 @@
 // What happens to a container when its node is drained or fails, by the rules of the manual.
 
-import type { Container, FailoverPlan, Service, VolumeStatus } from "../api/types";
+import type { FailoverPlan, VolumeStatus } from "../api/drover";
+import type { Container, Service } from "../api/types";
 import { serviceLabel, type State } from "./states";
 
 /** Returns the container's named volumes that stay on their node. `policies` lets one leave. */

@@ -1,7 +1,8 @@
 // The settings of a pool in a form, and the states of its instances.
 
 import type { Field } from "../actions/action";
-import type { Install, Instance, Pool, PoolSettings } from "../api/providers";
+import type { InstallOptions, Pool, PoolInstance } from "../api/drover";
+import type { PoolSettings } from "../api/types";
 import { changedMap, changedMembers, combined, type Change } from "./changes";
 import { sentence } from "./format";
 import { labelLines, lines, parseLabels } from "./input";
@@ -166,11 +167,11 @@ export function poolChange(values: Record<string, string>, before: PoolSettings)
 
 /** The CLI cannot turn off a switch of the installation, or remove all of its settings. */
 export function needsApi({ body }: Change): boolean {
-  const { NoDocker, Container, Settings } = (body.Install ?? {}) as Partial<Install>;
+  const { NoDocker, Container, Settings } = (body.Install ?? {}) as Partial<InstallOptions>;
   return NoDocker === false || Container === false || Settings?.length === 0;
 }
 
-export function instanceState({ State, Message }: Instance): State {
+export function instanceState({ State, Message }: PoolInstance): State {
   return { tone: State === "ready" ? "ok" : Message ? "warn" : "off", text: sentence(State) };
 }
 

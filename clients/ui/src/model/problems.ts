@@ -1,7 +1,7 @@
 // What the overview lists as needing attention.
 
-import type { Pool, Zone } from "../api/providers";
-import type { Alert, ClusterNode, Container, Route, Service, VolumeStatus } from "../api/types";
+import type { Alert, Pool, Route, VolumeStatus, Zone } from "../api/drover";
+import type { ClusterNode, Container, Service } from "../api/types";
 import { sentence } from "./format";
 import * as states from "./states";
 

@@ -1,7 +1,6 @@
 import { expect, test } from "vitest";
 import type { Field } from "../actions/action";
-import type { Pool, Zone } from "../api/providers";
-import type { Alert } from "../api/types";
+import type { Alert, Pool, Zone } from "../api/drover";
 import type { Change } from "./changes";
 import { docker } from "./commands";
 import { defaultPool, needsApi, parseSize, poolChange, poolFields, poolState, sizeText } from "./pools";

@@ -1,7 +1,8 @@
 // The part of a form that the description of a pool's or a zone's provider determines.
 
 import type { Field } from "../actions/action";
-import type { Account, ProviderDescription } from "../api/providers";
+import type { Provider as ProviderDescription } from "../api/drover";
+import type { Account } from "../api/types";
 import { changedMap, changedMembers, combined, type Change } from "./changes";
 import { sentence } from "./format";
 import { labelLines, parseLabels } from "./input";

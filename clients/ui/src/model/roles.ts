@@ -1,6 +1,6 @@
 // Roles, and those who have them.
 
-import type { Grant, User } from "../api/access";
+import type { RoleInEnvironment, User } from "../api/drover";
 import type { State } from "./states";
 
 /** Each role includes those before it. */
@@ -18,7 +18,7 @@ export const subjectKinds: Record<string, string> = {
   "unix-group": "A group on the nodes, whose accounts use a socket with auth=peer.",
 };
 
-export function grantsText(grants: Grant[]): string {
+export function grantsText(grants: RoleInEnvironment[]): string {
   return grants
     .map(({ Environment, Role }) => (Environment ? `${Role} of ${Environment}` : Role))
     .sort()

@@ -1,6 +1,6 @@
 // Stacks and Compose projects are found by the labels of their services and containers, or by their revisions.
 
-import type { StackRecord } from "../api/apps";
+import type { Stack as StackRecord } from "../api/drover";
 import type { Container, Service } from "../api/types";
 import {
   containerState,

@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
-import type { Alert, ClusterNode, Container, Route, Service, Task } from "../api/types";
+import type { Alert, Route } from "../api/drover";
+import type { ClusterNode, Container, Service, Task } from "../api/types";
 import { problemsOf, type Inventory } from "./problems";
 import { stacksOf, stackState } from "./stacks";
 import { serviceState, stackLabel, taskState } from "./states";

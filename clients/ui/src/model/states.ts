@@ -1,6 +1,7 @@
 // The state of each kind of object, as a tone and words.
 
-import type { Backend, ClusterNode, Container, Route, Service, Task, VolumeStatus } from "../api/types";
+import type { Backend, Route, VolumeStatus } from "../api/drover";
+import type { ClusterNode, Container, Service, Task } from "../api/types";
 import { seconds, sentence, shortName } from "./format";
 
 export const tones = ["bad", "down", "warn", "ok", "off"] as const;

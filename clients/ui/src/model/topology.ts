@@ -1,6 +1,6 @@
 // The graph of a stack. Its edges are configuration, not observed traffic.
 
-import type { Route } from "../api/types";
+import type { Route } from "../api/drover";
 import { count } from "./format";
 import type { Member } from "./stacks";
 import { routeId, routeState, type State } from "./states";

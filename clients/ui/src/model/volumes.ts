@@ -1,4 +1,5 @@
-import type { Container, Volume, VolumeStatus } from "../api/types";
+import type { VolumeStatus } from "../api/drover";
+import type { Container, Volume } from "../api/types";
 import { groupBy } from "./stacks";
 import { volumeState, type State } from "./states";
 

@@ -1,7 +1,8 @@
 // The settings of a DNS zone in a form, and the states of its names.
 
 import type { Field } from "../actions/action";
-import type { Zone, ZoneName, ZoneSettings } from "../api/providers";
+import type { Zone, ZoneName } from "../api/drover";
+import type { ZoneSettings } from "../api/types";
 import { changedMembers, type Change } from "./changes";
 import { count, sentence } from "./format";
 import type { State } from "./states";

@@ -3,7 +3,7 @@ import { editRule, newRule, silence, toggleRule } from "../actions/alerts";
 import { removal } from "../actions/removal";
 import { path } from "../api/client";
 import { useAlerts, useRead } from "../api/queries";
-import type { Alert, AlertRule, Silence } from "../api/types";
+import type { Alert, AlertRule, Silence } from "../api/drover";
 import { ActionMenu } from "../components/buttons";
 import { List, stateColumn } from "../components/List";
 import { Page, PageTabs } from "../components/Page";

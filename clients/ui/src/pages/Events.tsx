@@ -1,5 +1,6 @@
 import type { ReactElement } from "react";
 import { useRead } from "../api/queries";
+import type { EventHistory } from "../api/drover";
 import type { EngineEvent } from "../api/types";
 import { useParameter } from "../app/location";
 import { Check, Choice } from "../components/buttons";
@@ -43,7 +44,7 @@ function EventName({ event }: { event: EngineEvent }): ReactElement {
 export default function Events(): ReactElement {
   const [all, setAll] = useParameter("all");
   const [span, setSpan] = useParameter("span", "24h");
-  const events = useRead<{ Events: EngineEvent[]; Unreachable: string[] }>(
+  const events = useRead<Omit<EventHistory, "Events"> & { Events: EngineEvent[] }>(
     "history",
     "/drover/history/events",
     { query: { since: spans[span] ?? "24h", limit }, every: 5 },

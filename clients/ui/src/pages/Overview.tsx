@@ -49,7 +49,7 @@ function quorumText(nodes: ClusterNode[] | undefined): string {
 
 function Capacity({ nodes }: { nodes: ClusterNode[] }): ReactElement {
   const samples = [...queries.useUsage().nodes.values()];
-  const sum = (key: Exclude<keyof (typeof samples)[number], "ID">) =>
+  const sum = (key: Exclude<keyof (typeof samples)[number], "ID" | "Name">) =>
     samples.reduce((total, each) => total + each[key], 0);
   const reserved = (key: "ReservedNanoCPUs" | "ReservedMemory") =>
     nodes.filter(isUp).reduce((total, each) => total + (each.Drover?.[key] ?? 0), 0);

@@ -4,7 +4,8 @@ import { createPoolWebhook } from "../actions/pools";
 import { removal } from "../actions/removal";
 import { createWebhook } from "../actions/services";
 import { addBackupTarget, addNotification, createSyncWebhook, testNotifications } from "../actions/settings";
-import type { Permission } from "../api/access";
+import type { BackupTarget, JoinToken, NotificationTarget, Webhook } from "../api/drover";
+import type { Permission } from "../api/types";
 import { hasNodes, may } from "../api/identity";
 import { useIsClustered, usePools, useRead, useServices } from "../api/queries";
 import { useStore } from "../api/store";
@@ -89,7 +90,7 @@ function ClusterSettings(): ReactElement {
   const gitStacks = (useStackRecords().data ?? []).flatMap((each) => (each.Git ? each.Name : []));
   return (
     <>
-      <Objects<{ Name: string; URL: string; Format: string; Events: string[]; To?: string[] }>
+      <Objects<NotificationTarget>
         title="Notifications"
         route="/drover/notifications"
         permissions={["admin", "admin"]}
@@ -109,7 +110,7 @@ function ClusterSettings(): ReactElement {
           { title: "Events", width: 180, grow: 1, value: (row) => row.Events.join(", ") },
         ]}
       />
-      <Objects<{ Name: string; URL: string; ReadOnly: boolean }>
+      <Objects<BackupTarget>
         title="Backup targets"
         route="/drover/backup/targets"
         permissions={["admin", "admin"]}
@@ -123,7 +124,7 @@ function ClusterSettings(): ReactElement {
           { title: "Access", width: 110, value: (row) => (row.ReadOnly ? "Read-only" : "Read and write") },
         ]}
       />
-      <Objects<{ ID: string; Action: string; Service?: string; Stack?: string; Pool?: string }>
+      <Objects<Webhook>
         title="Webhooks"
         route="/drover/webhooks"
         permissions={["operate", "manage"]}
@@ -142,7 +143,7 @@ function ClusterSettings(): ReactElement {
           { title: "ID", width: 130, render: (row) => <code>{shortId(row.ID)}</code> },
         ]}
       />
-      <Objects<{ ID: string; Expires: number; UsesLeft: number }>
+      <Objects<JoinToken>
         title="Join tokens"
         route="/drover/join-tokens"
         permissions={["admin", "admin"]}

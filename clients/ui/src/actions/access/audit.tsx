@@ -1,5 +1,5 @@
 import type { ReactElement } from "react";
-import type { AuditEntry, Verification } from "../../api/access";
+import type { AuditEntry, AuditVerification } from "../../api/drover";
 import { get } from "../../api/client";
 import { Status } from "../../components/Status";
 import { Facts, Lines } from "../../components/values";
@@ -52,7 +52,7 @@ export const verifyAudit = action({
     "Each node checks its chain of hashes, which is compared with what other nodes have recorded of it.",
   command: () => docker("drover audit verify"),
   async run() {
-    const { OK, Nodes, Unreachable } = await get<Verification>("/drover/audit/verify");
+    const { OK, Nodes, Unreachable } = await get<AuditVerification>("/drover/audit/verify");
     const steps = [
       ...Nodes.flatMap(({ Node, Entries, Problems }): Step[] =>
         Problems.length > 0

@@ -1,7 +1,7 @@
-import type { Environment } from "../../api/access";
+import type { Environment } from "../../api/drover";
+import type { ClusterNode } from "../../api/types";
 import { path, post } from "../../api/client";
 import { updateSpec } from "../../api/operations";
-import type { ClusterNode } from "../../api/types";
 import { Warning } from "../../components/states";
 import { environmentLabel } from "../../model/access";
 import { docker, option } from "../../model/commands";

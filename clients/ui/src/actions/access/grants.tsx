@@ -2,7 +2,7 @@
 
 import { useQuery } from "@tanstack/react-query";
 import type { ReactNode } from "react";
-import type { Granted, Revoked, User } from "../../api/access";
+import type { Grant, Revocation, User } from "../../api/drover";
 import { get, send } from "../../api/client";
 import { Loaded, Warning } from "../../components/states";
 import { docker } from "../../model/commands";
@@ -12,7 +12,7 @@ const grantsRoute = "/drover/access/grants";
 
 export const grantsField: Field = { label: "Also revoke what the user has granted", kind: "check" };
 
-function describe({ Kind, ID, Subject, Environment, Role }: Granted): string {
+function describe({ Kind, ID, Subject, Environment, Role }: Grant): string {
   const what = Kind === "role" ? `The role ${Role}` : `The ${Kind} ${ID.slice(0, 12)}`;
   return [what, Subject && `of ${Subject}`, Environment && `in ${Environment}`].filter(Boolean).join(" ");
 }
@@ -20,7 +20,7 @@ function describe({ Kind, ID, Subject, Environment, Role }: Granted): string {
 export function GrantList({ user }: { user: User }): ReactNode {
   const query = useQuery({
     queryKey: ["grants", user.ID],
-    queryFn: () => get<Granted[]>(grantsRoute, { query: { user: user.Name } }),
+    queryFn: () => get<Grant[]>(grantsRoute, { query: { user: user.Name } }),
     gcTime: 0,
   });
   return (
@@ -51,9 +51,11 @@ export function withGrantsCommand(command: string, user: User, revokes: string):
 export async function withGrants(
   user: User,
   revokes: string,
-  change: () => Promise<Revoked>,
-): Promise<Revoked> {
+  change: () => Promise<Revocation>,
+): Promise<Revocation> {
   if (!revokes) return change();
-  const first = (await (await send("DELETE", grantsRoute, { query: { user: user.Name } })).json()) as Revoked;
+  const first = (await (
+    await send("DELETE", grantsRoute, { query: { user: user.Name } })
+  ).json()) as Revocation;
   return { Unreachable: [...new Set([...first.Unreachable, ...(await change()).Unreachable])] };
 }

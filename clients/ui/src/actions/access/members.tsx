@@ -1,6 +1,6 @@
 // Who has a role in this tab's environment: members, invited people and service accounts.
 
-import type { Account, Credential, Invitation, Member, Revoked } from "../../api/access";
+import type { Account, Credential, Invitation, IssuedCredential, Member, Revocation } from "../../api/drover";
 import { path, post } from "../../api/client";
 import { environment } from "../../api/session";
 import { docker, option } from "../../model/commands";
@@ -20,7 +20,7 @@ const inEnvironment = () => option("--env", environment.get());
 async function bind(Subject: string, Role: string) {
   const Environment = Role === "admin" ? "" : environment.get();
   return afterRevoking(
-    await post<Partial<Revoked>>("/drover/access/members", { body: { Subject, Environment, Role } }),
+    await post<Partial<Revocation>>("/drover/access/members", { body: { Subject, Environment, Role } }),
   );
 }
 
@@ -82,7 +82,7 @@ export const invite = action({
     docker("drover invite create", inEnvironment(), "--role", role, option("--valid-for", life)),
   async run({ role, life }) {
     const body = { Environment: environment.get(), Role: role, ValidFor: life };
-    const { Link } = await post<{ Link: string }>("/drover/access/invitations", { body });
+    const { Link = "" } = await post<Invitation>("/drover/access/invitations", { body });
     return shownOnce("link", Link, "Send this link to the person that you invite.");
   },
 });
@@ -131,7 +131,7 @@ export function accountActions({ ID, Name }: Account): Action[] {
       command: ({ life }) => create("--token", "--valid-for", life),
       async run({ life }) {
         const body = { Account: Name, Environment: environment.get(), ValidFor: life, Token: true };
-        const { Token } = await post<{ Token: string }>("/drover/access/credentials", { body });
+        const { Token = "" } = await post<IssuedCredential>("/drover/access/credentials", { body });
         return shownOnce("token", Token, "Send it to web_listen in the header “Authorization: Bearer”.");
       },
     }),

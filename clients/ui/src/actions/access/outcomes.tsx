@@ -1,7 +1,7 @@
 // What the dialogs for access control show when they are done.
 
 import type { ReactElement, ReactNode } from "react";
-import type { Revoked } from "../../api/access";
+import type { Revocation } from "../../api/drover";
 import { send } from "../../api/client";
 import { Unreachable } from "../../components/Unreachable";
 import { Command } from "../../components/values";
@@ -9,7 +9,7 @@ import { action, type Action } from "../action";
 import type { Removal } from "../removal";
 
 /** Keeps the dialog open if a node has missed the change. */
-export function afterRevoking({ Unreachable: nodes = [] }: Partial<Revoked>): ReactNode {
+export function afterRevoking({ Unreachable: nodes = [] }: Partial<Revocation>): ReactNode {
   if (nodes.length === 0) return undefined;
   return (
     <>
@@ -43,7 +43,7 @@ export function revocation({
     title: `${label} ${name}`,
     isDangerous: true,
     command: () => command,
-    run: async () => afterRevoking((await (await send("DELETE", route)).json()) as Revoked),
+    run: async () => afterRevoking((await (await send("DELETE", route)).json()) as Revocation),
     ...rest,
   });
 }

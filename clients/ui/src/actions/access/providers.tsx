@@ -1,4 +1,5 @@
-import type { Grant, Provider, ProviderType } from "../../api/access";
+import type { ProviderTestResult, SignInProvider } from "../../api/drover";
+import type { ProviderType } from "../../api/types";
 import { path, post } from "../../api/client";
 import { identity } from "../../api/identity";
 import { Command, Facts, Lines, None } from "../../components/values";
@@ -86,7 +87,7 @@ export function addProvider(type: ProviderType): Action {
   });
 }
 
-export function editProvider({ ID, Name, Type, Version, Settings }: Provider): Action {
+export function editProvider({ ID, Name, Type, Version, Settings }: SignInProvider): Action {
   const filled = ([key, field]: [string, Field]): [string, Field] => [
     key,
     field.kind === "password"
@@ -111,7 +112,7 @@ export function editProvider({ ID, Name, Type, Version, Settings }: Provider): A
   });
 }
 
-export function testProvider({ ID, Name, Type }: Provider): Action {
+export function testProvider({ ID, Name, Type }: SignInProvider): Action {
   return action({
     label: "Test",
     permission: "admin",
@@ -120,8 +121,9 @@ export function testProvider({ ID, Name, Type }: Provider): Action {
     fields: { user: { label: "User", isRequired: Type === "ldap" } },
     command: ({ user }) => docker("drover provider test", Name, option("--user", user)),
     async run({ user }) {
-      type Found = { User?: string; Groups: string[]; Roles: Grant[]; Message: string };
-      const found = await post<Found>(path`/drover/access/providers/${ID}/test`, { body: { User: user } });
+      const found = await post<ProviderTestResult>(path`/drover/access/providers/${ID}/test`, {
+        body: { User: user },
+      });
       return (
         <>
           {found.Message && <p>{sentence(found.Message)}</p>}
@@ -140,7 +142,7 @@ export function testProvider({ ID, Name, Type }: Provider): Action {
   });
 }
 
-export function removeProvider({ ID, Name }: Provider): Action {
+export function removeProvider({ ID, Name }: SignInProvider): Action {
   return revocation({
     name: Name,
     permission: "admin",

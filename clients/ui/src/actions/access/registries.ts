@@ -1,4 +1,4 @@
-import type { Registry } from "../../api/access";
+import type { Registry } from "../../api/drover";
 import { path, post } from "../../api/client";
 import { environment } from "../../api/session";
 import { docker, option } from "../../model/commands";

@@ -1,4 +1,4 @@
-import type { Revoked, User } from "../../api/access";
+import type { LocalUser, Revocation, User } from "../../api/drover";
 import { path, post, send } from "../../api/client";
 import { endSession } from "../../api/identity";
 import { Unreachable } from "../../components/Unreachable";
@@ -8,7 +8,7 @@ import { action, type Action } from "../action";
 import { GrantList, grantsField, withGrants, withGrantsCommand } from "./grants";
 import { afterRevoking, shownOnce } from "./outcomes";
 
-function passwordLink(name: string, { Link, Unreachable: nodes }: Revoked & { Link?: string }) {
+function passwordLink(name: string, { Link, Unreachable: nodes }: LocalUser) {
   return (
     <>
       {Link && shownOnce("link", Link, `Send this link to ${name}, who chooses a password with it.`)}
@@ -37,7 +37,7 @@ export function newUser(isFirst = false): Action {
 function offboarding(
   user: User,
   verb: string,
-  change: () => Promise<Revoked>,
+  change: () => Promise<Revocation>,
   texts: Pick<Action, "label" | "description" | "confirmation">,
 ): Action {
   return action({
@@ -82,7 +82,7 @@ export function userActions(user: User): (Action | false)[] {
         description:
           "The user's sessions, certificates and open streams end, and they cannot sign in. Their roles are kept.",
       }),
-    offboarding(user, "rm", async () => (await (await send("DELETE", route)).json()) as Revoked, {
+    offboarding(user, "rm", async () => (await (await send("DELETE", route)).json()) as Revocation, {
       label: "Remove",
       description: "The user's roles and credentials are removed. What they have deployed keeps running.",
       confirmation: Name,
@@ -107,7 +107,9 @@ export const changePassword = action({
   command: () => docker("drover passwd"),
   async run({ current, next, repeated }) {
     checkNewPassword(next, repeated);
-    const revoked = await post<Revoked>("/drover/access/password", { body: { Current: current, New: next } });
+    const revoked = await post<Revocation>("/drover/access/password", {
+      body: { Current: current, New: next },
+    });
     endSession("Your password was changed. Sign in with the new one.", revoked);
     return undefined;
   },

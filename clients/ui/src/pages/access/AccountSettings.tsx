@@ -2,7 +2,7 @@
 
 import type { ReactElement, ReactNode } from "react";
 import { changePassword, newUser } from "../../actions/access/users";
-import type { Identity, SignInOptions } from "../../api/access";
+import type { Identity, SignInOptions } from "../../api/drover";
 import { identity } from "../../api/identity";
 import { useRead } from "../../api/queries";
 import { isRelayed } from "../../api/session";

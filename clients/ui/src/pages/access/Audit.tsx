@@ -2,7 +2,7 @@ import { RefreshCw } from "lucide-react";
 import { useMemo, useState, type ReactElement } from "react";
 import { showEntry, verifyAudit } from "../../actions/access/audit";
 import { currentAction } from "../../actions/action";
-import type { AuditEntry } from "../../api/access";
+import type { AuditEntry } from "../../api/drover";
 import type { Query } from "../../api/client";
 import { identity, may } from "../../api/identity";
 import { useParameter } from "../../app/location";

@@ -1,6 +1,6 @@
 import type { ReactElement } from "react";
 import * as actions from "../../actions/access/environments";
-import type { Environment } from "../../api/access";
+import type { Environment } from "../../api/drover";
 import { useClusterNodes } from "../../api/queries";
 import { ActionButton, ActionMenu } from "../../components/buttons";
 import { Body, Missing, Page, Section } from "../../components/Page";

@@ -1,6 +1,6 @@
 import type { ReactElement } from "react";
 import { editEnvironment, newEnvironment, removeEnvironment } from "../../actions/access/environments";
-import type { Environment } from "../../api/access";
+import type { Environment } from "../../api/drover";
 import { Page } from "../../components/Page";
 import { AccessList, useAccessList } from "./lists";
 

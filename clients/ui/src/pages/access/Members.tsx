@@ -1,6 +1,6 @@
 import type { ReactElement } from "react";
 import * as actions from "../../actions/access/members";
-import type { Account, Credential, Invitation, Member } from "../../api/access";
+import type { Account, Credential, Invitation, Member } from "../../api/drover";
 import { environment } from "../../api/session";
 import { useParameter } from "../../app/location";
 import type { Column } from "../../components/columns";

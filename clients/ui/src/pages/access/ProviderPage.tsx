@@ -1,12 +1,12 @@
 import type { ReactElement, ReactNode } from "react";
 import * as actions from "../../actions/access/providers";
-import type { Provider } from "../../api/access";
+import type { SignInProvider } from "../../api/drover";
 import { Body, Missing, Page, Section } from "../../components/Page";
 import { Loaded } from "../../components/states";
 import { Command, Facts, None } from "../../components/values";
 import { useAccessList } from "./lists";
 
-function Details({ provider }: { provider: Provider }): ReactElement {
+function Details({ provider }: { provider: SignInProvider }): ReactElement {
   const { Name, Type, Settings, CallbackURL } = provider;
   const settings = Object.entries(actions.providerFields[Type]).map(([key, field]): [string, ReactNode] => {
     const text = Settings[key];
@@ -42,7 +42,7 @@ function Details({ provider }: { provider: Provider }): ReactElement {
 
 export default function ProviderPage({ id }: { id: string }): ReactElement {
   return (
-    <Loaded query={useAccessList<Provider>("providers")}>
+    <Loaded query={useAccessList<SignInProvider>("providers")}>
       {(all) => {
         const provider = all.find((each) => each.ID === id || each.Name === id);
         return provider ? <Details provider={provider} /> : <Missing kind="provider" />;

@@ -1,6 +1,6 @@
 import type { ReactElement } from "react";
 import * as actions from "../../actions/access/providers";
-import type { Provider } from "../../api/access";
+import type { SignInProvider } from "../../api/drover";
 import { Page } from "../../components/Page";
 import { Empty } from "../../components/states";
 import { AccessList, timeColumn, useAccessList } from "./lists";
@@ -13,7 +13,7 @@ export default function Providers(): ReactElement {
       primary={actions.addProvider("oidc")}
       actions={[actions.addProvider("github"), actions.addProvider("ldap")]}
     >
-      <AccessList<Provider>
+      <AccessList<SignInProvider>
         label="Providers"
         query={useAccessList("providers")}
         hasPanel

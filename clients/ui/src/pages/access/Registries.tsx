@@ -1,6 +1,6 @@
 import type { ReactElement } from "react";
 import { removeRegistry, storeRegistry } from "../../actions/access/registries";
-import type { Registry } from "../../api/access";
+import type { Registry } from "../../api/drover";
 import { environment } from "../../api/session";
 import { Page } from "../../components/Page";
 import { Empty } from "../../components/states";

@@ -1,7 +1,7 @@
 import type { ReactElement } from "react";
 import { addAdmin, memberActions } from "../../actions/access/members";
 import { newUser, userActions } from "../../actions/access/users";
-import type { Member, User } from "../../api/access";
+import type { Member, User } from "../../api/drover";
 import { useParameter } from "../../app/location";
 import { stateColumn } from "../../components/List";
 import { Page, PageTabs } from "../../components/Page";

@@ -3,11 +3,11 @@
 import { keepPreviousData, useMutation, useQuery, type UseQueryResult } from "@tanstack/react-query";
 import { lazy, useEffect, useState, type ReactElement } from "react";
 import { useObstacle, type Field } from "../../actions/action";
-import type { Question, StackFiles, StackRecord, Template, Texts } from "../../api/apps";
+import type { Certificates, Question, Stack as StackRecord, StackFiles, Template } from "../../api/drover";
+import type { Texts } from "../../api/types";
 import { get, path } from "../../api/client";
 import { deploy, usePlan, type Deployment } from "../../api/deploy";
 import { useRead, useServices } from "../../api/queries";
-import type { Certificates } from "../../api/types";
 import { runTitled } from "../../api/warnings";
 import { goTo, linkTo, useParameter } from "../../app/location";
 import { FormField } from "../../components/ActionDialog";

@@ -1,7 +1,7 @@
 import { memo, useDeferredValue, useMemo, type ReactElement } from "react";
 import { Link } from "wouter";
 import { addCatalog, refreshCatalog, removeCatalog } from "../../actions/catalogs";
-import type { Catalog as Source, TemplateSummary } from "../../api/apps";
+import type { Catalog as Source, TemplateList, TemplateSummary } from "../../api/drover";
 import { useClusterRead } from "../../api/queries";
 import { linkTo, useParameter } from "../../app/location";
 import { ActionMenu } from "../../components/buttons";
@@ -80,12 +80,7 @@ function Grid({ templates, warnings }: { templates: TemplateSummary[]; warnings:
 
 function Templates(): ReactElement {
   return (
-    <Loaded
-      query={useClusterRead<{ Templates: TemplateSummary[]; Warnings: string[] }>(
-        "catalog",
-        "/drover/templates",
-      )}
-    >
+    <Loaded query={useClusterRead<TemplateList>("catalog", "/drover/templates")}>
       {({ Templates, Warnings }) => <Grid templates={Templates} warnings={Warnings} />}
     </Loaded>
   );

@@ -1,7 +1,7 @@
 import { useQuery } from "@tanstack/react-query";
 import { Package } from "lucide-react";
 import { useEffect, useRef, useState, type ReactElement } from "react";
-import type { TemplateSummary } from "../../api/apps";
+import type { TemplateIcon, TemplateSummary } from "../../api/drover";
 import { get, path } from "../../api/client";
 import { isInlineImage } from "../../model/catalog";
 
@@ -27,7 +27,7 @@ export function Icon({ template: { Catalog, Name, HasIcon } }: { template: Templ
 function Picture({ route }: { route: string }): ReactElement {
   const { data } = useQuery({
     queryKey: ["icon", route],
-    queryFn: ({ signal }) => get<{ Icon: string }>(route, { signal }),
+    queryFn: ({ signal }) => get<TemplateIcon>(route, { signal }),
     staleTime: Infinity,
   });
   return data && isInlineImage(data.Icon) ? <img src={data.Icon} alt="" /> : <Package aria-hidden />;

@@ -1,6 +1,7 @@
 import type { ReactElement } from "react";
 import { useNodes, useRead } from "../../api/queries";
-import type { ClusterNode, Mesh } from "../../api/types";
+import type { Mesh } from "../../api/drover";
+import type { ClusterNode } from "../../api/types";
 import { useParameter } from "../../app/location";
 import { Body, Section } from "../../components/Page";
 import { Loaded } from "../../components/states";

@@ -3,7 +3,8 @@ import { Link } from "wouter";
 import * as actions from "../../actions/nodes";
 import { may } from "../../api/identity";
 import { useContainers, useNodes, useRead } from "../../api/queries";
-import type { ClusterNode, Finding, Mesh } from "../../api/types";
+import type { DoctorReport, Mesh } from "../../api/drover";
+import type { ClusterNode } from "../../api/types";
 import { linkTo } from "../../app/location";
 import { Inspect } from "../../components/Inspect";
 import { Logs } from "../../components/Logs";
@@ -19,7 +20,7 @@ import { ContainerTable } from "../containers/columns";
 import { usePoolOf } from "./usePoolOf";
 
 function Doctor({ name }: { name: string }): ReactElement {
-  const doctor = useRead<{ Checks: Finding[] }>("doctor", "/drover/doctor", { query: { node: name } });
+  const doctor = useRead<DoctorReport>("doctor", "/drover/doctor", { query: { node: name } });
   return (
     <Body>
       <Loaded query={doctor}>{({ Checks }) => <Steps steps={Checks.map(stepOf)} />}</Loaded>

@@ -1,7 +1,7 @@
 import type { ReactElement } from "react";
 import { Link } from "wouter";
 import * as actions from "../../actions/pools";
-import type { Instance, Pool } from "../../api/providers";
+import type { Pool, PoolInstance } from "../../api/drover";
 import { usePools } from "../../api/queries";
 import { linkTo } from "../../app/location";
 import type { Column } from "../../components/columns";
@@ -17,7 +17,7 @@ import { bytes, cores, sentence } from "../../model/format";
 import { labelLines } from "../../model/input";
 import { instanceState, poolState } from "../../model/pools";
 
-const columns: Column<Instance>[] = [
+const columns: Column<PoolInstance>[] = [
   { title: "Name", width: 130, grow: 1, value: (each) => each.Name },
   { ...stateColumn(instanceState), width: 100 },
   {

@@ -1,6 +1,6 @@
 import type { ReactElement } from "react";
 import { createPool } from "../../actions/pools";
-import type { Pool } from "../../api/providers";
+import type { Pool } from "../../api/drover";
 import { usePools } from "../../api/queries";
 import type { Column } from "../../components/columns";
 import { List, stateColumn } from "../../components/List";

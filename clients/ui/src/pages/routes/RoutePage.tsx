@@ -1,7 +1,7 @@
 import type { ReactElement } from "react";
 import { setWeight } from "../../actions/networks";
 import { useRoutes } from "../../api/queries";
-import type { Route } from "../../api/types";
+import type { Route } from "../../api/drover";
 import { goTo, linkTo } from "../../app/location";
 import { ActionMenu } from "../../components/buttons";
 import { DataTable } from "../../components/DataTable";
@@ -21,7 +21,7 @@ function reasonsOf(route: Route): Step[] {
     ...route.Servers.filter((each) => each.Reason && each.Reason !== route.Reason).map((each): Step => ({
       tone: backendState(each).tone,
       name: "Backend",
-      text: `${shortName(each.Name)}: ${each.Reason}`,
+      text: `${shortName(each.Name ?? each.Id)}: ${each.Reason}`,
     })),
   ];
 }
@@ -48,14 +48,17 @@ function Details({ route }: { route: Route }): ReactElement {
             open={(row) => goTo(linkTo("containers", row.Id))}
             empty={<None>No container is running and healthy.</None>}
             columns={[
-              { title: "Container", width: 160, grow: 2, value: (row) => shortName(row.Name) },
+              { title: "Container", width: 160, grow: 2, value: (row) => shortName(row.Name ?? row.Id) },
               stateColumn(backendState),
               { title: "Weight", width: 80, isNumeric: true, value: (row) => row.Weight },
               {
                 title: "",
                 width: 40,
                 render: (row) => (
-                  <ActionMenu label={`Actions for ${shortName(row.Name)}`} actions={[setWeight(row)]} />
+                  <ActionMenu
+                    label={`Actions for ${shortName(row.Name ?? row.Id)}`}
+                    actions={[setWeight(row)]}
+                  />
                 ),
               },
             ]}

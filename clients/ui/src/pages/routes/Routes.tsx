@@ -3,7 +3,7 @@ import { addCertificate, traceUrl } from "../../actions/networks";
 import { removal } from "../../actions/removal";
 import { path } from "../../api/client";
 import { useRead, useRoutes, useUsage } from "../../api/queries";
-import type { Certificates, Route } from "../../api/types";
+import type { Certificates, Route } from "../../api/drover";
 import { ActionMenu } from "../../components/buttons";
 import type { Column } from "../../components/columns";
 import { List, stateColumn } from "../../components/List";

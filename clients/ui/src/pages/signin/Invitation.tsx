@@ -3,7 +3,7 @@
 import { useQuery } from "@tanstack/react-query";
 import { useState, type ReactElement } from "react";
 import type { Field } from "../../actions/action";
-import type { SignInOptions } from "../../api/access";
+import type { SignInOptions, SignedIn } from "../../api/drover";
 import { post } from "../../api/client";
 import { signIn } from "../../api/signin";
 import { Choice } from "../../components/buttons";
@@ -14,14 +14,6 @@ import { docker, option } from "../../model/commands";
 import { checkNewPassword, passwordHint } from "../../model/roles";
 import { Form, hasLocalPasswords, PasswordForm, ProviderButtons, userField, useSignInOptions } from "./forms";
 import { Frame } from "./Frame";
-
-interface Offer {
-  Environment: string;
-  Role: string;
-  /** Set if the link is for choosing this user's password. */
-  User?: string;
-  Expires: string;
-}
 
 export function Welcome({ next }: { next: string }): ReactElement {
   const hash = useSignInOptions().data?.CAHash;
@@ -40,7 +32,7 @@ const newPassword: Field = { label: "", kind: "password", isRequired: true, auto
 
 interface ChoicesProps {
   token: string;
-  offer: Offer;
+  offer: SignedIn;
   options: SignInOptions;
   next: string;
   onDone: () => void;
@@ -86,7 +78,7 @@ export default function Invitation({ fragment }: { fragment: URLSearchParams }):
   const options = useSignInOptions();
   const query = useQuery({
     queryKey: ["login", "invitation"],
-    queryFn: () => post<Offer>("/drover/login/invitation", { body: { Invitation: token } }),
+    queryFn: () => post<SignedIn>("/drover/login/invitation", { body: { Invitation: token } }),
     enabled: token !== "",
     staleTime: Infinity,
   });

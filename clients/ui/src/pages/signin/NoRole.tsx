@@ -1,5 +1,5 @@
 import type { ReactElement } from "react";
-import type { Identity } from "../../api/access";
+import type { Identity } from "../../api/drover";
 import { otherEnvironments } from "../../api/identity";
 import { environment } from "../../api/session";
 import { SignOutButton } from "../../app/Account";

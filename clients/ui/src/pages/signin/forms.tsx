@@ -3,7 +3,7 @@
 import { useMutation, useQuery, type UseQueryResult } from "@tanstack/react-query";
 import { useState, type ReactElement, type ReactNode } from "react";
 import type { Field } from "../../actions/action";
-import type { SignInOptions } from "../../api/access";
+import type { SignInOptions } from "../../api/drover";
 import { get } from "../../api/client";
 import { goToProvider, signIn } from "../../api/signin";
 import { FormField } from "../../components/ActionDialog";

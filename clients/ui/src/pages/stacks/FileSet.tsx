@@ -1,6 +1,6 @@
 import { X } from "lucide-react";
 import { lazy, useState, type ReactElement } from "react";
-import type { Texts } from "../../api/apps";
+import type { Texts } from "../../api/types";
 import { FormField } from "../../components/ActionDialog";
 import { Boundary } from "../../components/states";
 import { None } from "../../components/values";

@@ -1,7 +1,7 @@
 import type { ReactElement } from "react";
 import type { Action } from "../../actions/action";
 import { planned, sync } from "../../actions/deploy";
-import type { StackFiles, StackRecord } from "../../api/apps";
+import type { Stack as StackRecord, StackFiles } from "../../api/drover";
 import { useStackFiles } from "../../api/deploy";
 import { ActionButton } from "../../components/buttons";
 import { FileChanges } from "../../components/PlanView";

@@ -2,7 +2,7 @@ import { useState, type ReactElement } from "react";
 import { currentAction, type Action, type Field } from "../../actions/action";
 import { gitFields } from "../../actions/catalogs";
 import { planned } from "../../actions/deploy";
-import type { Texts } from "../../api/apps";
+import type { Texts } from "../../api/types";
 import { goTo, linkTo, useParameter } from "../../app/location";
 import { FormField } from "../../components/ActionDialog";
 import { Choice } from "../../components/buttons";
@@ -10,7 +10,7 @@ import { Body, Page } from "../../components/Page";
 import { Failure } from "../../components/states";
 import { Command } from "../../components/values";
 import { docker, option, withoutCredentials } from "../../model/commands";
-import { withVariables } from "../../model/deploy";
+import { withVariables, noFiles } from "../../model/deploy";
 import { parseLabels } from "../../model/input";
 import { review } from "./Files";
 import { FileSet } from "./FileSet";
@@ -79,9 +79,7 @@ export default function NewStack(): ReactElement {
     try {
       if (isTaken) throw new Error(`The stack ${name} exists already. Edit it on its own page.`);
       currentAction.set(
-        source === "Git"
-          ? reviewGit(name, git)
-          : review(name, { Revision: 0, Files: {}, Variables: {} }, draft, false, onDone),
+        source === "Git" ? reviewGit(name, git) : review(name, noFiles, draft, false, onDone),
       );
     } catch (failure) {
       setError(failure);

@@ -1,6 +1,6 @@
 import type { ReactNode } from "react";
 import { Link } from "wouter";
-import type { StackRecord } from "../../api/apps";
+import type { Stack as StackRecord } from "../../api/drover";
 import { linkTo } from "../../app/location";
 import { Failure } from "../../components/states";
 import { Shape } from "../../components/Status";

@@ -1,7 +1,7 @@
 import type { ReactElement } from "react";
 import { action, type Action } from "../../actions/action";
 import { rollBack } from "../../actions/deploy";
-import type { Change, Revision, StackFiles, StackRecord } from "../../api/apps";
+import type { Revision, RevisionDiff, Stack as StackRecord, StackFiles } from "../../api/drover";
 import { path } from "../../api/client";
 import { useRead } from "../../api/queries";
 import { ActionButton } from "../../components/buttons";
@@ -23,7 +23,7 @@ function Difference({ stack, from, to }: { stack: string; from: number; to: numb
     <>
       {before && after && <FileChanges before={before.Files} after={after.Files} />}
       {variables && <p>Changed variables: {variables}</p>}
-      <Loaded query={useRead<{ Changes: Change[] }>("stack", `${route}/diff`, { query: { from, to } })}>
+      <Loaded query={useRead<RevisionDiff>("stack", `${route}/diff`, { query: { from, to } })}>
         {({ Changes: changes }) =>
           changes.some((each) => each.Action !== "none") ? (
             <Changes changes={changes} />

@@ -1,5 +1,5 @@
 import { useState } from "react";
-import type { Texts } from "../../api/apps";
+import type { Texts } from "../../api/types";
 import { identity } from "../../api/identity";
 
 export interface Draft {

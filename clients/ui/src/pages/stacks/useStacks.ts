@@ -1,6 +1,6 @@
 import { useQuery, type UseQueryResult } from "@tanstack/react-query";
 import { useMemo } from "react";
-import type { StackRecord } from "../../api/apps";
+import type { Stack as StackRecord } from "../../api/drover";
 import { get } from "../../api/client";
 import { useContainers, useIsClustered, useServices } from "../../api/queries";
 import { stacksOf, type Stack } from "../../model/stacks";

@@ -3,7 +3,7 @@ import { Link } from "wouter";
 import * as actions from "../../actions/volumes";
 import { path } from "../../api/client";
 import { useIsClustered, useNodes, useRead, useVolumes } from "../../api/queries";
-import type { Snapshot } from "../../api/types";
+import type { Snapshot, SnapshotList } from "../../api/drover";
 import { linkTo } from "../../app/location";
 import { ActionMenu } from "../../components/buttons";
 import { DataTable } from "../../components/DataTable";
@@ -31,11 +31,10 @@ function Snapshots({
   row: VolumeRow;
   ofTarget?: boolean;
 }): ReactElement {
-  const snapshots = useRead<{ Snapshots: Snapshot[]; Warnings: string[] }>(
-    "volume",
-    path`/drover/volumes/${name}/snapshots`,
-    { query: { backups: ofTarget && 1 }, enabled: !!status },
-  );
+  const snapshots = useRead<SnapshotList>("volume", path`/drover/volumes/${name}/snapshots`, {
+    query: { backups: ofTarget && 1 },
+    enabled: !!status,
+  });
   const empty = (
     <Empty
       text={`This volume has no ${ofTarget ? "backups" : "snapshots"} yet.`}

@@ -1,7 +1,7 @@
 import type { ReactElement } from "react";
 import * as actions from "../../actions/zones";
 import { path } from "../../api/client";
-import type { Zone, ZoneName } from "../../api/providers";
+import type { Zone, ZoneName } from "../../api/drover";
 import { useRead, useZones } from "../../api/queries";
 import type { Column } from "../../components/columns";
 import { DataTable } from "../../components/DataTable";

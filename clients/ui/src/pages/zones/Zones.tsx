@@ -1,6 +1,6 @@
 import type { ReactElement } from "react";
 import { addZone } from "../../actions/zones";
-import type { Zone } from "../../api/providers";
+import type { Zone } from "../../api/drover";
 import { useZones } from "../../api/queries";
 import type { Column } from "../../components/columns";
 import { List, stateColumn } from "../../components/List";
