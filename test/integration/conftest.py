@@ -15,7 +15,7 @@ from pathlib import Path
 import pytest
 
 from harness import certs as certificates
-from harness import timing, toolchain
+from harness import openapi, timing, toolchain
 from harness.cluster import Lab, Node, clustered, form
 from harness.containers import sleeping
 from harness.droverd import Droverd
@@ -99,6 +99,12 @@ def pytest_testnodedown(node):
 def pytest_terminal_summary(terminalreporter, config):
     for note in config.notes:
         terminalreporter.write_line(note)
+
+
+@pytest.fixture(scope="module", autouse=True)
+def validated_responses():
+    yield
+    openapi.other_builds.clear()
 
 
 @pytest.fixture(scope="session")

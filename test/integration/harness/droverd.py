@@ -11,7 +11,7 @@ import subprocess
 import time
 from pathlib import Path
 
-from harness import timing
+from harness import openapi, timing
 from harness.endpoint import Endpoint
 from harness.engine import REPOSITORY, process_fds
 
@@ -103,6 +103,7 @@ class Droverd:
     def use(self, binary):
         """Makes the next start() run another build of droverd."""
         self.command[self.command.index("--engine") - 1] = binary
+        openapi.other_builds.add(binary)
 
     def spawn(self, command, **options):
         return subprocess.Popen(command, **options)

@@ -4,6 +4,8 @@ import json
 import socket
 from dataclasses import dataclass, field
 
+from harness import openapi
+
 
 @dataclass
 class Response:
@@ -145,7 +147,9 @@ class Connection:
 
     def call(self, method, path, body=None, headers=None):
         self.request(method, path, body, headers)
-        return self.read_response(method)
+        response = self.read_response(method)
+        openapi.check(method, path, response)
+        return response
 
 
 def read_frame(connection):
