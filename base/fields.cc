@@ -1,6 +1,7 @@
 #include "base/fields.h"
 
 #include <algorithm>
+#include <charconv>
 #include <cmath>
 
 #include "base/api_error.h"
@@ -143,6 +144,36 @@ std::string excerpt(std::string_view text) {
   constexpr size_t longest = 80;
   const std::string_view start = textPrefix(text.substr(0, longest));
   return std::string(start).append(start.size() < text.size() ? "..." : "");
+}
+
+// Returns the code unit of the escape \uXXXX at the start of `json`, or 0.
+unsigned escapedCodeUnit(std::string_view json) {
+  unsigned unit = 0;
+  if (json.size() < 6 || !json.starts_with("\\u")) return 0;
+  return std::from_chars(&json[2], &json[2] + 4, unit, 16).ptr == &json[2] + 4 ? unit : 0;
+}
+
+// Each byte that is not UTF-8, and each lone surrogate, becomes U+FFFD, as in an engine. Otherwise
+// a stored string would make later responses invalid JSON.
+std::string withValidText(std::string_view json) {
+  constexpr std::string_view replacement = "\xEF\xBF\xBD";
+  std::string valid;
+  valid.reserve(json.size());
+  while (!json.empty()) {
+    const unsigned half = escapedCodeUnit(json) & 0xFC00;
+    const bool isPair = half == 0xD800 && (escapedCodeUnit(json.substr(6)) & 0xFC00) == 0xDC00;
+    const bool isLone = !isPair && (half == 0xD800 || half == 0xDC00);
+    size_t size = isPair ? 12 : isLone ? 6 : json.starts_with("\\\\") ? 2 : 1;
+    bool isValid = !isLone;
+    if (const auto first = static_cast<unsigned char>(json[0]); first >= 0x80) {
+      const size_t sequence = first >= 0xF0 ? 4 : first >= 0xE0 ? 3 : 2;
+      isValid = isText(json.substr(0, sequence));
+      if (isValid) size = sequence;
+    }
+    valid.append(isValid ? json.substr(0, size) : replacement);
+    json.remove_prefix(size);
+  }
+  return valid;
 }
 
 // Its depth is that of the type, whatever the JSON holds.
@@ -313,7 +344,8 @@ void readJson(const rapidjson::Value& json, const JsonType& type, void* value) {
 
 void readRequest(std::string_view body, const JsonType& type, void* value,
                  std::vector<std::string>* warnings) {
-  JsonReader(true, warnings).read(parseJson(body.empty() ? "{}" : body), type, value);
+  JsonReader(true, warnings)
+      .read(parseJson(withValidText(body.empty() ? "{}" : body)), type, value);
 }
 
 }  // namespace base

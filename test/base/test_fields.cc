@@ -99,3 +99,13 @@ Test(fields, a_response_of_another_release_is_read_as_far_as_it_is_known) {
       base::parseJson(R"({"New":1,"To":2,"Mode":"later","Size":"x","Source":{},"Only":true})"));
   cr_expect_eq(base::encodeRequest(restore), R"({"Mode":"later","Only":true,"Source":{}})");
 }
+
+Test(fields, invalid_text_in_a_request_is_replaced_as_go_does) {
+  const auto decoded = [](const std::string& text) {
+    return base::decodeRequest<std::map<std::string, std::string>>(R"({"a":")" + text + "\"}")
+        .at("a");
+  };
+  cr_expect_eq(decoded("caf\xe9 \xf0\x9f\x90"), "caf\uFFFD \uFFFD\uFFFD\uFFFD");
+  cr_expect_eq(decoded(R"(\udce9\ud83d-)"), "\uFFFD\uFFFD-");
+  cr_expect_eq(decoded(R"(\ud83d\udc11 \\udce9 é€🐑)"), R"(🐑 \udce9 é€🐑)");
+}

@@ -3,6 +3,7 @@
 #include <string>
 
 #include "base/api_error.h"
+#include "base/utf8.h"
 #include "clients/api/providers.h"
 #include "clients/api/stacks.h"
 #include "test/fuzz/feed.h"
@@ -18,6 +19,7 @@ void decodeTwice(std::string_view body) {
   } catch (const base::ApiError& error) {
     return fuzz::require(error.status() == 400);
   }
+  fuzz::require(base::isText(encoded));
   base::decodeRequest<T>(encoded);
 }
 
