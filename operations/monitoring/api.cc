@@ -82,13 +82,14 @@ base::Task<Api::Parts> Api::collect(std::vector<cluster::Node> nodes, std::strin
       warn(ownNode(c_.nodes), error.what());
     }
   }
+  const bool readsHistory = target.starts_with("/drover/v1/history");  // stats have no warnings
   base::HttpCall call = base::httpGet(std::move(target), catalog::listTimeout, maxPartBytes);
   std::vector<catalog::NodeReply> replies =
       co_await catalog::askAll(c_.engine, std::move(nodes), std::move(call));
   for (catalog::NodeReply& each : replies) {
     if (each.status == 200) {
       parts.bodies.push_back(std::move(each.body));
-    } else if (each.status == 500) {
+    } else if (each.status == 500 && readsHistory) {
       warn(each.node, each.why());
     } else {
       parts.gaps.unreachable.push_back(each.node.name);
@@ -135,7 +136,8 @@ base::Task<api::History> Api::chart(HistoryQuery query) {
   auto merge = [query, parts = std::move(parts)] {
     api::History history = mergeCharts(query, parts.bodies);
     history.unreachable = parts.gaps.unreachable;
-    if (parts.gaps.warnings) history.warnings = parts.gaps.warnings;
+    for (const std::string& each : parts.gaps.warnings.value_or(api::Texts()))
+      (history.warnings ? *history.warnings : history.warnings.emplace()).push_back(each);
     return history;
   };
   co_return co_await base::offload(c_.loop, std::move(merge));

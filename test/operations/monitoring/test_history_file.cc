@@ -137,7 +137,11 @@ Test(history, samples_wait_in_memory_until_the_file_can_be_written) {
     history.add(test::sampleAt(now));
     stage.run(history.saveIfDue());
     cr_expect(test::holds(history.error(), "cannot open"));
-    cr_expect(test::pointsOf(query, {stage.run(history.chart(query))}) == "[1,null] [1,null]");
+    cr_expect(test::pointsOf(query, {stage.run(history.chart(query, ""))}) == "[1,null] [1,null]");
+    const auto older = test::queryOf("metric=cpu", now - 86'400, 60, 2);
+    const api::History merged =
+        monitoring::mergeCharts(older, {stage.run(history.chart(older, "h1"))});
+    cr_expect(test::holds(base::encodeJson(merged), R"("Warnings":["h1 cannot read its stored)"));
     std::filesystem::create_directory(directory / "later");
     history.add(test::sampleAt(now + 60));
     stage.start(history.saveIfDue());
@@ -145,5 +149,5 @@ Test(history, samples_wait_in_memory_until_the_file_can_be_written) {
     cr_expect(history.error().empty());
   }
   monitoring::History restarted(stage.loop, log, path, oneMebibyte);
-  cr_expect(test::pointsOf(query, {stage.run(restarted.chart(query))}) == "[1,1] [1,1]");
+  cr_expect(test::pointsOf(query, {stage.run(restarted.chart(query, ""))}) == "[1,1] [1,1]");
 }
