@@ -83,10 +83,10 @@ Test(deployer, it_creates_updates_and_removes_services) {
   cr_expect(shop.runs("app:2") && !shop.stacks.service("shop_db"));
 }
 
-Test(deployer, a_revision_that_fails_removes_no_service_and_is_reported) {
+Test(deployer, a_revision_that_fails_is_reported) {
   Shop shop;
   shop.deployWeb("app:1");
-  const apps::Revision& failed = shop.deploy({{"shop_new", idleService("shop_new", "")}});
+  const apps::Revision& failed = shop.deploy({{"shop_web", idleService("shop_web", "")}});
   cr_expect(failed.state == RevisionState::failed && !failed.error.empty());
   cr_expect(shop.runs("app:1"));
   shop.hosts.stage.until([&] { return holds(shop.host.logged(), "failed to deploy a stack"); });

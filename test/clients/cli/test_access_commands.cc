@@ -31,9 +31,9 @@ Test(access_commands, commands_send_their_requests) {
        R"(POST /drover/access/environments {"Name":"e","Allow":["bind=/a,b"],)"
        R"("Limits":{"data":2097152},"RequireMajority":false})"},
       {{"env", "update", "e", "--disallow", "build"},
-       R"(POST /drover/access/environments/e/update {"Allow":[],"Disallow":["build"],"Limits":{}})"},
+       R"(POST /drover/access/environments/e/update {"Disallow":["build"]})"},
       {{"member", "add", "user:a", "--role", "admin"},
-       R"(POST /drover/access/members {"Subject":"user:a","Environment":"","Role":"admin"})"},
+       R"(POST /drover/access/members {"Role":"admin","Subject":"user:a"})"},
       {{"member", "ls", "--env", "e"}, "GET /drover/access/members?environment=e "},
       {{"provider", "update", "p", "--file", "-"},
        R"(POST /drover/access/providers/p/update {"Name":"p","File":" in put\r\n"})"}};
@@ -48,7 +48,7 @@ Test(access_commands, the_environment_defaults_to_that_of_the_request) {
   const ScriptedCommand command({"account", "create", "ci", "--role", "member"},
                                 {inDev, jsonReply("{}")});
   cr_expect_eq(command.requests.at(1),
-               R"(POST /drover/access/accounts {"Name":"ci","Role":"member","Environment":"dev"})");
+               R"(POST /drover/access/accounts {"Name":"ci","Environment":"dev","Role":"member"})");
 }
 
 Test(access_commands, the_environment_is_also_sent_as_a_header) {

@@ -32,13 +32,13 @@ Test(storage_commands, commands_send_their_requests) {
       {{"volume", "forget", "-f", "v@a/b"}, "DELETE /drover/volumes/v/snapshots/a%2Fb "},
       {{"volume", "restore", "v@s", "-f"}, R"(POST /drover/volumes/v/restore {"Snapshot":"s"})"},
       {{"volume", "restore", "v", "--at", "2h", "--to", "w", "--node", "n"},
-       R"(POST /drover/volumes/v/restore {"Snapshot":"","At":"2h","To":"w","Node":"n"})"},
+       R"(POST /drover/volumes/v/restore {"At":"2h","To":"w","Node":"n"})"},
       {{"volume", "export", "v", "a b"},
        "GET /drover/volumes/v/snapshots/latest/archive?path=a%20b "},
-      {{"volume", "verify", "v"}, "POST /drover/volumes/v/verify "},
+      {{"volume", "verify", "v"}, "POST /drover/volumes/v/verify {}"},
       {{"volume", "move", "v", "n"}, R"(POST /drover/volumes/v/move {"Node":"n"})"},
       {{"volume", "promote", "v", "--accept-loss"},
-       R"(POST /drover/volumes/v/promote {"Node":"","AcceptLoss":true})"},
+       R"(POST /drover/volumes/v/promote {"AcceptLoss":true})"},
       {{"backup", "target", "add", "t", "sftp://u@h:22//p", "--host-key", "k"},
        R"(POST /drover/backup/targets {"Name":"t","URL":"sftp://u@h:22//p","HostKey":"k"})"},
       {{"backup", "target", "ls"}, "GET /drover/backup/targets "},
@@ -139,6 +139,6 @@ Test(storage_commands, a_key_file_may_come_from_any_editor) {
   for (const std::string& file : cli::Words{"ky\r\n", "\xef\xbb\xbfky\r\n", utf16}) {
     const ScriptedCommand command({"backup", "restore-cluster", "/b", "--key-file", "-"},
                                   {jobReply("done")}, file);
-    cr_expect(test::holds(command.requests.at(0), R"("Key":"ky\r\n","TakeOver":false)"));
+    cr_expect(test::holds(command.requests.at(0), R"("Key":"ky\r\n")"));
   }
 }

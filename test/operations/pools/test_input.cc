@@ -8,7 +8,7 @@
 Test(spec, invalid_members_are_refused_with_their_cause) {
   const std::pair<std::string, std::string> cases[] = {
       {R"({"Name":"Web"})", "invalid pool name"},
-      {R"({"Size":1})", "has no member"},
+      {R"({"Size":1})", "unknown member"},
       {R"({"Min":-1})", "whole number"},
       {R"({"Min":11})", "greater than --max"},
       {R"({"Max":1001})", "at most 1000"},

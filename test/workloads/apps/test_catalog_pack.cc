@@ -43,15 +43,13 @@ Test(catalog_pack, outlives_its_file_and_rejects_an_incomplete_one) {
 Test(catalog_pack, responses_search_and_select_versions) {
   const apps::NamedPack source{"c", apps::CatalogPack::inMemory(samplePackContent())};
   const auto count = [&source](const char* search) {
-    const rapidjson::Document list = base::parseJson(apps::templateListJson({source}, search, {}));
-    return base::elements(list, "Templates").size();
+    return apps::findTemplates({source}, search, {}).templates.size();
   };
   cr_expect(count("") == 2 && count("SITES  server") == 1 && count("server broken") == 0);
 
-  const rapidjson::Document first = base::parseJson(apps::templateJson(source, "web", "1"));
-  cr_expect(base::text(first, "Version") == "1" && base::elements(first, "Questions").size() == 1);
-  cr_expect(
-      !base::text(base::parseJson(apps::templateJson(source, "broken", "")), "Error").empty());
-  cr_expect_throw(apps::templateJson(source, "web", "3"), base::ApiError);
-  cr_expect_throw(apps::templateJson(source, "none", ""), base::ApiError);
+  const api::Template first = apps::shownTemplate(source, "web", "1");
+  cr_expect(first.version == "1" && first.questions.size() == 1);
+  cr_expect(!apps::shownTemplate(source, "broken", "").error.empty());
+  cr_expect_throw(apps::shownTemplate(source, "web", "3"), base::ApiError);
+  cr_expect_throw(apps::shownTemplate(source, "none", ""), base::ApiError);
 }

@@ -18,7 +18,7 @@ Test(target, only_the_scheme_and_the_host_are_shown) {
   for (const auto& [url, shown] : rows) {
     const auto target = requestedTarget(R"({"Name":"a","URL":")" + url + "\"}");
     cr_assert(target.ok(), "%s", url.c_str());
-    cr_expect_eq(redacted(target.value()).url, shown);
+    cr_expect_eq(shownTarget(target.value()).url, shown);
     cr_expect_eq(hookOf(target.value()).url, url);
   }
 }
