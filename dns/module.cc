@@ -48,7 +48,7 @@ Module::Module(catalog::Context& c, overlay::Module& overlay, const NameSettings
                     [this] { return static_cast<double>(names.fastPath().responses()); });
   c.routes.add(
       {.method = "GET",
-       .pattern = "/drover/dns?name&as",
+       .pattern = "/drover/dns?name!&as",
        .action = "cluster.diagnose",
        .target = catalog::Target::viewed,
        .help = "Shows which containers a DNS name resolves to. `as` names the container that asks.",

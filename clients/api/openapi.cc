@@ -7,6 +7,7 @@
 #include <cctype>
 #include <cstdlib>
 #include <map>
+#include <span>
 #include <stdexcept>
 
 #include "base/text.h"
@@ -56,6 +57,12 @@ std::string operationIdOf(const Operation& operation) {
   return path.ends_with('/') ? id + "Index" : id;
 }
 
+bool hasRequiredMember(const base::JsonType& type) {
+  if (type.kind != Kind::object) return false;
+  const std::shared_ptr<void> value = type.make();
+  return std::ranges::any_of(Fields::of(type, value.get()), &Fields::Field::isRequired);
+}
+
 class DocumentWriter {
  public:
   std::string write(const std::vector<Operation>& operations) {
@@ -66,8 +73,13 @@ class DocumentWriter {
     for (auto each = operations.begin(); each != operations.end();) {
       const std::string path = pathOf(each->pattern);
       json_.object(path);
-      for (; each != operations.end() && pathOf(each->pattern) == path; ++each)
-        writeOperation(*each);
+      while (each != operations.end() && pathOf(each->pattern) == path) {
+        const auto end = std::find_if(each, operations.end(), [&each](const Operation& other) {
+          return other.method != each->method || other.pattern != each->pattern;
+        });
+        writeOperation({each, end});
+        each = end;
+      }
       json_.endObject();
     }
     json_.endObject().object("components").object("schemas");
@@ -76,7 +88,9 @@ class DocumentWriter {
   }
 
  private:
-  void writeOperation(const Operation& operation) {
+  // Further descriptions of one route add the responses with other statuses.
+  void writeOperation(std::span<const Operation> descriptions) {
+    const Operation& operation = descriptions.front();
     json_.object(base::lowered(operation.method)).member("operationId", operationIdOf(operation));
     if (operation.aliasOf.empty()) {
       json_.member("description", operation.help);
@@ -89,13 +103,19 @@ class DocumentWriter {
     writeParameters(operation);
     if (operation.request || !operation.requestMedia.empty()) {
       writeContent(json_.object("requestBody"), operation.request, operation.requestMedia, true);
+      if (operation.request && hasRequiredMember(*operation.request))
+        json_.member("required", true);
       json_.endObject();
     }
-    json_.object("responses").object(std::to_string(operation.status));
-    json_.member("description", "Success.");
-    if (operation.response || !operation.responseMedia.empty())
-      writeContent(json_, operation.response, operation.responseMedia, false);
-    json_.endObject().object("default").member("description", "An error.");
+    json_.object("responses");
+    for (const Operation& each : descriptions) {
+      json_.object(std::to_string(each.status));
+      json_.member("description", &each == &operation ? "Success." : each.help);
+      if (each.response || !each.responseMedia.empty())
+        writeContent(json_, each.response, each.responseMedia, false);
+      json_.endObject();
+    }
+    json_.object("default").member("description", "An error.");
     writeContent(json_, &base::JsonTypeOf<Error>::type, {}, false);
     json_.endObject().endObject().endObject();
   }
@@ -109,10 +129,13 @@ class DocumentWriter {
       json_.member("required", true).object("schema").member("type", "string");
       json_.endObject().endObject();
     }
-    for (const std::string_view each : split(operation.query, '&')) {
+    for (std::string_view each : split(operation.query, '&')) {
+      const bool isRequired = each.ends_with('!');
+      if (isRequired) each.remove_suffix(1);
       const std::vector<std::string_view> words = split(each, ':');
       const std::string_view type = words.size() > 1 ? words[1] : "string";
       json_.object().member("name", words[0]).member("in", "query");
+      if (isRequired) json_.member("required", true);
       json_.object("schema").member("type", type);
       if (type == "array") json_.object("items").member("type", "string").endObject();
       json_.endObject().endObject();
@@ -195,7 +218,9 @@ class DocumentWriter {
 }  // namespace
 
 std::string openApiDocument(std::vector<Operation> operations) {
-  std::ranges::stable_sort(operations, {}, [](const auto& each) { return pathOf(each.pattern); });
+  std::ranges::stable_sort(operations, {}, [](const auto& each) {
+    return std::pair(pathOf(each.pattern), each.method);
+  });
   rapidjson::StringBuffer text;
   rapidjson::PrettyWriter writer(text);
   writer.SetIndent(' ', 1);

@@ -12,7 +12,9 @@ namespace api {
 
 struct Operation {
   std::string_view method, pattern;
-  std::string_view query;  // as in "all:boolean&node"; a parameter without a type is a string
+  // As in "all:boolean&node!": a parameter without a type is a string, and "!" marks a required
+  // one.
+  std::string_view query;
   std::string_view action, help;
   int status = 200;
   const base::JsonType* request = nullptr;

@@ -4,6 +4,7 @@
 #include "clients/api/diagnosis.h"
 #include "clients/api/openapi.h"
 #include "clients/api/placement.h"
+#include "clients/api/providers.h"
 
 namespace proxy {
 
@@ -36,11 +37,12 @@ void addApiDescription(catalog::ApiRoutes& routes) {
        "Shows how the scheduler judges each node, and creates nothing. The body is that of `POST "
        "/containers/create`."});
   routes.describe<api::RebalanceResult>(
-      {"POST", "/drover/rebalance?all:boolean&containers&dry-run:boolean", "cluster.rebalance",
-       Target::none,
+      {"POST", "/drover/rebalance?all:boolean&containers", "cluster.rebalance", Target::none,
        "Moves containers with `io.drover.rebalance=true` until the load is even. `all` adds "
        "containers without the label, `containers` limits the moves to these comma-separated IDs, "
-       "and `dry-run` responds as `GET` does."});
+       "and with `dry-run` in the query, the request is the same as `GET`."});
+  routes.describe<std::vector<api::ZoneName>>(
+      {"POST", "/drover/zones", "zone.create", Target::none, "The result of `dry-run`."});
   routes.describe<void>(
       {"DELETE", "/drover/volumes/{name}/snapshots/{snapshot}?backups:boolean", "volume.forget",
        Target::volume,
@@ -48,7 +50,7 @@ void addApiDescription(catalog::ApiRoutes& routes) {
   routes.describe<api::Identity>(
       {"GET", "/drover/access/whoami", "self.read", Target::none,
        "Shows the caller, its role and permissions, and the environments in which it has a role."});
-  routes.describe<api::Explanation>({"GET", "/drover/why?target", "cluster.diagnose",
+  routes.describe<api::Explanation>({"GET", "/drover/why?target!", "cluster.diagnose",
                                      Target::viewed, "Explains a container, a service or a URL."});
   content("/drover/volumes/{name}/snapshots/{snapshot}/archive?path", "volume.export",
           Target::volume, "Streams a snapshot, which may be `latest`.", "application/x-tar");

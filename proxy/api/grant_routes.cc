@@ -113,11 +113,11 @@ base::Task<api::RevokedGrants> revokeGrants(auth::Site& site, const catalog::Api
 void addGrantRoutes(auth::Site& site) {
   catalog::ApiRoutes& routes = site.context.routes;
   routes.addClusterWide(
-      {"GET", "/drover/access/grants?user", "user.read", catalog::Target::none,
+      {"GET", "/drover/access/grants?user!", "user.read", catalog::Target::none,
        "Lists the roles, credentials, invitations and webhooks that a user has granted, directly "
        "or through others. The user may have been removed."},
       [&site](const auto& request) { return shownGrants(grantsOf(site, request)); });
-  routes.addClusterWide({"DELETE", "/drover/access/grants?user", "user.update",
+  routes.addClusterWide({"DELETE", "/drover/access/grants?user!", "user.update",
                          catalog::Target::none, "Revokes those grants."},
                         [&site](const auto& request) { return revokeGrants(site, request); });
 }

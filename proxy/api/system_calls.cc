@@ -207,7 +207,7 @@ base::Task<> SystemCalls::rebalance(Exchange& exchange, RouteMatch match) {
   if (query.has("dry-run")) {
     reply.status = 200;
     const api::RebalancePlan plan = co_await parts_.rebalancing.plan(std::move(selection));
-    reply.body = base::encodeJson(plan);
+    reply.body = base::encodeJson(plan) + "\n";
   } else {
     reply = co_await parts_.rebalancing.run(std::move(selection), exchange.upstream);
   }

@@ -72,7 +72,7 @@ Module::Module(catalog::Context& c, scheduler::Module& placement, volumes::Modul
   c.publisher.setFetchedImages(images);
   localCreate.onPublished(std::bind_front(&ingress::Balancer::leavePorts, &ingress.balancer));
 
-  c.routes.add({"POST", "/drover/heal?dry-run:boolean&node", "cluster.heal", catalog::Target::none,
+  c.routes.add({"POST", "/drover/heal?dry-run:boolean!&node", "cluster.heal", catalog::Target::none,
                 "Shows where containers would go if their node failed. `dry-run` is required."},
                [this, &c](const auto& request) {
                  return forecastFailover(healing, c.nodes, request.query);
