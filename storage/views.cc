@@ -123,7 +123,7 @@ api::VolumeStatus shownVolume(const Site& site, const Volume& volume) {
   shown.lastVerifiedRestore = shownTime(status.lastDrill);
   shown.backupPath = volume.policy.backupTarget.empty() ? "" : backupPathOf(volume);
   shown.lastPauseMs = status.pauseMs;
-  shown.lastSentBytes = status.sentBytes;
+  shown.lastSentBytes = static_cast<int64_t>(status.sentBytes);
   shown.removedAt = shownTime(volume.removed & UINT32_MAX);
   shown.lastError = lastErrorOf(volume, status);
   shown.warnings = warningsOf(site, volume, status);
