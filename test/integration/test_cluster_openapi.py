@@ -24,6 +24,6 @@ def test_members_ignore_case_and_a_misspelled_one_is_named(one):
 
 
 def test_a_byte_that_is_not_utf8_does_not_spoil_later_responses(one):
-    silence = one.api.post("/drover/alerts/silences", b'{"Rule":"all","Object":"caf\xe9"}').json()
+    silence = one.api.post("/drover/alerts/silences", b'{"Rule":"all","For":"1h","Object":"caf\xe9"}').json()
     assert [each["Object"] for each in one.api.get("/drover/alerts/silences").json()] == ["caf\ufffd"]
     one.api.call("DELETE", f"/drover/alerts/silences/{silence['ID']}")
