@@ -11,6 +11,7 @@
 #include "storage/model/pause_record.h"
 #include "storage/model/plan.h"
 #include "storage/restarts.h"
+#include "workloads/orchestrator/failover/fencing.h"
 
 namespace storage {
 namespace {

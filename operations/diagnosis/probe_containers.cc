@@ -8,6 +8,7 @@
 #include "base/json.h"
 #include "base/offload.h"
 #include "base/url.h"
+#include "cluster/catalog/network_record.h"
 #include "ingress/ports/flows.h"
 
 // See contrib/cmake/probe_image.cmake.

@@ -9,6 +9,7 @@
 #include "workloads/apps/model/specs.h"
 #include "workloads/apps/model/stopping.h"
 #include "workloads/services/spec/mount_options.h"
+#include "workloads/services/spec/spec.h"
 #include "workloads/services/spec/spec_json.h"
 #include "workloads/services/spec/task.h"
 

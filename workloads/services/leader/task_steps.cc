@@ -7,6 +7,7 @@
 
 #include "base/json.h"
 #include "base/text.h"
+#include "base/wall_clock.h"
 #include "docker/member_mark.h"
 #include "docker/mount_source.h"
 #include "docker/protection.h"
