@@ -99,7 +99,7 @@ std::optional<Finding> updateStep(const ServiceFacts& facts) {
   const bool isRolledBack = service.status.isRollback() && service.previous.empty();
   if (!service.status.isPaused() && !isRolledBack) return std::nullopt;
   const std::string& name = service.asked.name;
-  if (service.status.message.find("io.drover.update.canary") != std::string::npos)
+  if (service.status.isPausedByCanaries())
     return warning("update", "the update waits, because its canary tasks are running",
                    "run \"docker service update " + name +
                        "\" to continue, or \"docker service rollback " + name + "\"");

@@ -106,8 +106,7 @@ ServiceProgress progressOf(const services::Service& service,
     return progress;
   };
   if (isStopped(service.spec)) return as(ProgressState::stopped, "");
-  if (status.isPaused() && status.message.find("io.drover.update.canary") != std::string::npos)
-    return as(ProgressState::starting, status.message);
+  if (status.isPausedByCanaries()) return as(ProgressState::starting, status.message);
   if (status.isPaused() && cause.empty() && tally.completed > 0 && service.asked.update.startsFirst)
     return as(ProgressState::failed,
               "its update has paused: the new task exited with status 0 before it took over");

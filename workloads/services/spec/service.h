@@ -45,6 +45,7 @@ struct UpdateStatus {
   bool isPausedByFailure() const {
     return isPaused() && message.find(dueToFailure) != message.npos;
   }
+  bool isPausedByCanaries() const { return isPaused() && !isPausedByFailure(); }
 };
 // As the API has it: "rollback_started"; empty for none.
 std::string_view nameOf(UpdateStatus::State state);
