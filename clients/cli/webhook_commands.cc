@@ -3,6 +3,7 @@
 #include <ostream>
 
 #include "clients/api/webhooks.h"
+#include "clients/cli/access.h"
 #include "clients/cli/output.h"
 
 namespace cli {
@@ -12,15 +13,9 @@ constexpr const char* webhookRoute = "/drover/webhooks";
 
 // The API takes a whole ID, but the table shows its start.
 std::string webhookPath(Client& client, const std::string& prefix) {
-  const auto all = client.get<std::vector<api::Webhook>>(webhookRoute);
-  Words matches;
-  for (const api::Webhook& each : all) {
-    if (!prefix.empty() && each.id.starts_with(prefix)) matches.push_back(each.id);
-  }
-  if (matches.empty()) throw std::runtime_error("no such webhook: " + prefix);
-  if (matches.size() > 1)
-    throw std::runtime_error("webhook " + prefix + " is ambiguous; use more of its ID");
-  return webhookRoute + ("/" + matches.front());
+  const auto id = idStartingWith(client.get<std::vector<api::Webhook>>(webhookRoute), prefix);
+  if (!id) throw std::runtime_error("no such webhook: " + prefix);
+  return webhookRoute + ("/" + *id);
 }
 
 int createWebhook(Context& context) {
