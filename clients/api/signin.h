@@ -14,7 +14,7 @@ struct NewPassword {
 struct NewUser : NewPassword {
   Text name;
   bool isAdmin = false;
-  void fields(Fields& f) { NewPassword::fields(f("Name", name)("Admin", isAdmin)); }
+  void fields(Fields& f) { NewPassword::fields(f("Name", name).required()("Admin", isAdmin)); }
 };
 
 struct LocalUser : Revocation {

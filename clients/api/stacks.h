@@ -31,9 +31,11 @@ struct Change {
 struct StackService {
   Text name, state, message;
   uint64_t running = 0, desired = 0;
+  bool isPending = false;
   void fields(Fields& f) {
     f("Name", name)("State", state).oneOf("ready waiting failed stopped")("Message", message);
     f("Running", running)("Desired", desired);
+    f("Pending", isPending, "The leader has not applied the revision to it yet.");
   }
 };
 

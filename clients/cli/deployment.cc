@@ -29,8 +29,7 @@ void printProgress(Context& context, const api::Stack& stack,
     const std::string line = cellText(each.running) + "/" + cellText(each.desired) + " " +
                              (message.empty() ? each.state : message);
     const bool isUntouched = !shown.contains(name) && message.empty();
-    if (std::exchange(shown[name], line) != line && !isUntouched &&
-        message != "waiting for the leader")
+    if (std::exchange(shown[name], line) != line && !isUntouched && !each.isPending)
       context.err << printable(std::string(name).append(": ") + line) << std::endl;
   }
 }

@@ -42,7 +42,7 @@ api::Stack shownStack(Module& module, const std::string& name,
     shown.updatedAt = std::max(shown.updatedAt, each->updated);
   for (const ServiceProgress& each : progress)
     shown.services.push_back({each.name, states[static_cast<size_t>(each.state)], each.message,
-                              each.running, each.desired});
+                              each.running, each.desired, each.isPending});
   if (!stack) return shown;
   shown.revision = stack->version();
   shown.error = stack->current().error;

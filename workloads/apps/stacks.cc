@@ -5,6 +5,7 @@
 #include "base/rfc3339.h"
 #include "base/wall_clock.h"
 #include "workloads/apps/model/json_edit.h"
+#include "workloads/apps/model/stopping.h"
 #include "workloads/apps/port_checks.h"
 #include "workloads/services/node/service_ingress.h"
 #include "workloads/services/plan/places.h"
@@ -240,7 +241,8 @@ std::vector<ServiceProgress> Stacks::progress(const std::string& name,
       progress.back() = {.name = service->asked.name,
                          .message = "waiting for the leader",
                          .running = progress.back().running,
-                         .desired = progress.back().desired};
+                         .desired = progress.back().desired,
+                         .isPending = true};
   }
   std::ranges::sort(progress, {}, &ServiceProgress::name);
   return progress;

@@ -25,6 +25,7 @@ struct ServiceProgress {
   State state = State::starting;
   std::string message = {};
   uint64_t running = 0, desired = 0;
+  bool isPending = false;            // the leader has not applied the revision to it yet
   services::Instant lastStart{0};    // of a task that runs
   services::Instant lastFailure{0};  // when the last failed task was created
 };
