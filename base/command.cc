@@ -7,6 +7,7 @@
 #include <unistd.h>
 
 #include <cerrno>
+#include <cstdlib>
 #include <stdexcept>
 #include <system_error>
 
@@ -17,10 +18,18 @@ extern char** environ;
 namespace base {
 
 Fd memoryFile(std::string_view content) {
+#ifdef __linux__
   Fd file(::memfd_create("command", MFD_CLOEXEC));
+#else
+  // The CLI plugin also runs on macOS, where the nearest thing is a private file without a name.
+  char path[] = "/tmp/drover-XXXXXX";
+  Fd file(::mkostemp(path, O_CLOEXEC));
+  if (file) ::unlink(path);
+#endif
   bool isWritten = file && ::pwrite(file.get(), content.data(), content.size(), 0) ==
                                static_cast<ssize_t>(content.size());
-  if (!isWritten) throw std::system_error(errno, std::generic_category(), "memfd_create");
+  if (!isWritten)
+    throw std::system_error(errno, std::generic_category(), "cannot create a memory file");
   return file;
 }
 

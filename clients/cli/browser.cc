@@ -6,6 +6,12 @@
 namespace cli {
 namespace {
 
+#ifdef __APPLE__
+constexpr bool isMacOs = true;
+#else
+constexpr bool isMacOs = false;
+#endif
+
 std::string htmlAttribute(const std::string& text) {
   std::string quoted = "\"";
   for (const char each : text)
@@ -16,6 +22,7 @@ std::string htmlAttribute(const std::string& text) {
 }  // namespace
 
 bool hasDesktop() {
+  if (isMacOs) return !std::getenv("SSH_CONNECTION");
   return std::getenv("DISPLAY") || std::getenv("WAYLAND_DISPLAY") || std::getenv("BROWSER");
 }
 
@@ -27,8 +34,8 @@ void openInBrowser(const std::string& link, const TemporaryDirectory& directory)
                       << R"(<meta http-equiv="refresh" content=)" << htmlAttribute("0;url=" + link)
                       << ">\n";
   const MemoryFile discarded;
-  Process({"setsid", "--fork", "xdg-open", page}, {discarded.fd(), discarded.fd(), discarded.fd()})
-      .wait();
+  const Words command = isMacOs ? Words{"open", page} : Words{"setsid", "--fork", "xdg-open", page};
+  Process(command, {discarded.fd(), discarded.fd(), discarded.fd()}).wait();
 }
 
 }  // namespace cli

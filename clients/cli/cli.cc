@@ -9,6 +9,7 @@
 #include "clients/cli/completion.h"
 #include "clients/cli/docker_config.h"
 #include "clients/cli/report.h"
+#include "clients/cli/sockets.h"
 
 namespace cli {
 namespace {

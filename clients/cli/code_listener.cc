@@ -1,11 +1,10 @@
 #include "clients/cli/code_listener.h"
 
 #include <poll.h>
-#include <sys/socket.h>
 
-#include "base/acceptor.h"
 #include "clients/cli/connection.h"
 #include "clients/cli/login_link.h"
+#include "clients/cli/sockets.h"
 #include "clients/cli/table.h"
 
 namespace cli {
@@ -36,7 +35,7 @@ void showInBrowser(Connection& browser, const std::string& status, const std::st
 
 }  // namespace
 
-CodeListener::CodeListener() : listener_(base::listenTcp("127.0.0.1", 0)) {}
+CodeListener::CodeListener() : listener_(listenOnLoopback(0)) {}
 
 uint16_t CodeListener::port() const {
   return boundPortOf(listener_);
@@ -47,7 +46,7 @@ std::string CodeListener::waitForCode() {
   while (std::chrono::steady_clock::now() < deadline) {
     pollfd waiting{listener_.get(), POLLIN, 0};
     if (::poll(&waiting, 1, 1'000) <= 0) continue;
-    base::Fd socket(::accept4(listener_.get(), nullptr, nullptr, SOCK_CLOEXEC));
+    base::Fd socket = acceptFrom(listener_);
     if (!socket) continue;
     Connection browser(std::move(socket));
     const std::string query = readCodeQuery(browser), error = parameterOf(query, "error");

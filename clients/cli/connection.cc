@@ -1,12 +1,10 @@
 #include "clients/cli/connection.h"
 
-#include <netinet/in.h>
 #include <sys/socket.h>
-#include <sys/un.h>
 
 #include <poll.h>
-#include <cstring>
-#include <system_error>
+
+#include "clients/cli/sockets.h"
 
 namespace cli {
 namespace {
@@ -18,42 +16,10 @@ std::string environmentValue(const char* name) {
   return value ? value : "";
 }
 
-// A path that starts with "@" is in the abstract namespace.
-base::Fd unixSocket(const std::string& path, int (*attach)(int, const sockaddr*, socklen_t),
-                    const std::string& action) {
-  sockaddr_un address{};
-  address.sun_family = AF_UNIX;
-  if (path.size() >= sizeof address.sun_path)
-    throw std::system_error(ENAMETOOLONG, std::generic_category(), action + path);
-  path.copy(address.sun_path, path.size());
-  if (path.starts_with('@')) address.sun_path[0] = '\0';
-  const auto length = static_cast<socklen_t>(offsetof(sockaddr_un, sun_path) + path.size());
-  base::Fd socket(::socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0));
-  if (!socket || attach(socket.get(), reinterpret_cast<const sockaddr*>(&address), length) != 0)
-    throw std::system_error(errno, std::generic_category(), action + path);
-  return socket;
-}
+// poll() cannot wait for these events on every system, so they are also checked at this interval.
+constexpr int closeCheckMilliseconds = 100;
 
 }  // namespace
-
-base::Fd connectTo(const std::string& path) {
-  return unixSocket(path, ::connect, "cannot connect to droverd at ");
-}
-
-base::Fd listenAt(const std::string& path) {
-  base::Fd socket = unixSocket(path, ::bind, "cannot listen at ");
-  if (::listen(socket.get(), SOMAXCONN) != 0)
-    throw std::system_error(errno, std::generic_category(), "cannot listen at " + path);
-  return socket;
-}
-
-uint16_t boundPortOf(const base::Fd& socket) {
-  sockaddr_in address{};
-  socklen_t size = sizeof address;
-  if (::getsockname(socket.get(), reinterpret_cast<sockaddr*>(&address), &size) != 0)
-    throw std::system_error(errno, std::generic_category(), "cannot read the listener's port");
-  return ntohs(address.sin_port);
-}
 
 Words dockerWithoutEndpoint(const Endpoint& endpoint) {
   Words command{endpoint.docker.front()};
@@ -86,11 +52,8 @@ Connection::Connection(const Endpoint& endpoint) {
     socket_ = connectTo(endpoint.socket);
     return;
   }
-  int ends[2];
-  if (::socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends) != 0)
-    throw std::system_error(errno, std::generic_category(), "cannot create a socket");
-  socket_ = base::Fd(ends[0]);
-  const base::Fd theirs(ends[1]);
+  auto [ours, theirs] = openSocketPair();
+  socket_ = std::move(ours);
   Words command = endpoint.docker;
   command.insert(command.end(), {"system", "dial-stdio"});
   errors_ = std::make_unique<MemoryFile>();
@@ -130,10 +93,11 @@ void Connection::close() {
   ::shutdown(socket_.get(), SHUT_RDWR);
 }
 
+// Sending nothing fails once the other side has stopped reading.
 void Connection::waitUntilClosed() {
   pollfd hangUp{socket_.get(), 0, 0};
-  while (::poll(&hangUp, 1, -1) < 0 && errno == EINTR) {
-  }
+  while (::send(socket_.get(), "", 0, MSG_NOSIGNAL) == 0 || errno == EINTR)
+    ::poll(&hangUp, 1, closeCheckMilliseconds);
 }
 
 void Connection::setReadTimeout(std::chrono::seconds timeout) {
@@ -148,10 +112,17 @@ bool Connection::isReadable() const {
 
 bool Connection::waitUntilReadable(const Connection& watched) const {
   if (!unread_.empty()) return true;
-  pollfd both[] = {{socket_.get(), POLLIN, 0}, {watched.socket_.get(), POLLRDHUP, 0}};
-  while (::poll(both, std::size(both), -1) < 0 && errno == EINTR) {
+  for (;;) {
+    char byte = 0;
+    const ssize_t waiting = ::recv(watched.socket_.get(), &byte, 1, MSG_PEEK | MSG_DONTWAIT);
+    if (waiting == 0 || (waiting < 0 && errno != EAGAIN && errno != EINTR)) return false;
+    // Bytes that wait for another reader would end poll() at once.
+    pollfd both[] = {{socket_.get(), POLLIN, 0},
+                     {watched.socket_.get(), waiting > 0 ? short{0} : short{POLLIN}, 0}};
+    ::poll(both, std::size(both), waiting > 0 ? closeCheckMilliseconds : -1);
+    if (both[1].revents & (POLLHUP | POLLERR)) return false;
+    if (both[0].revents) return true;
   }
-  return both[1].revents == 0;
 }
 
 bool Connection::readHead(base::MessageReader& reader) {

@@ -69,9 +69,4 @@ class Connection {
   std::unique_ptr<Process> dialer_;
 };
 
-// These throw std::system_error.
-base::Fd connectTo(const std::string& path);
-base::Fd listenAt(const std::string& path);
-uint16_t boundPortOf(const base::Fd& socket);  // of an IPv4 socket
-
 }  // namespace cli

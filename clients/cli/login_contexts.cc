@@ -20,10 +20,15 @@ std::string runContextCommand(Words command, const Words& arguments) {
   return out.text();
 }
 
-// The Docker CLI reads the key from our memory, so that it is never in a temporary file.
-std::string pathForChild(const MemoryFile& file) {
-  return "/proc/" + std::to_string(::getpid()) + "/fd/" + std::to_string(file.fd());
-}
+// A file that child processes inherit, so that the Docker CLI reads a key that has no name on disk.
+class InheritedFile {
+ public:
+  explicit InheritedFile(std::string_view content) : file_(::dup(MemoryFile(content).fd())) {}
+  std::string path() const { return "/dev/fd/" + std::to_string(file_.get()); }
+
+ private:
+  base::Fd file_;
+};
 
 }  // namespace
 
@@ -80,11 +85,10 @@ std::string storeLoginContext(const Endpoint& endpoint, const ContextLogin& logi
   const DockerContexts all = listDockerContexts(endpoint);
   std::string name = contextNameFor(all, login);
   const bool exists = std::ranges::count(all, name, &DockerContext::name) > 0;
-  const MemoryFile authority(certificate.authority), own(certificate.certificate),
+  const InheritedFile authority(certificate.authority), own(certificate.certificate),
       key(certificate.key);
-  std::string target =
-      "host=" + certificate.host + ",cert=" + pathForChild(own) + ",key=" + pathForChild(key);
-  if (!certificate.authority.empty()) target += ",ca=" + pathForChild(authority);
+  std::string target = "host=" + certificate.host + ",cert=" + own.path() + ",key=" + key.path();
+  if (!certificate.authority.empty()) target += ",ca=" + authority.path();
   runContextCommand(dockerWithoutEndpoint(endpoint),
                     {exists ? "update" : "create", "--description", describeLogin(login),
                      "--docker", target, name});

@@ -1,7 +1,6 @@
 #include "clients/cli/private_socket.h"
 
 #include <poll.h>
-#include <sys/socket.h>
 
 #include <atomic>
 #include <csignal>
@@ -10,6 +9,7 @@
 #include <thread>
 
 #include "base/http_heads.h"
+#include "clients/cli/sockets.h"
 
 namespace cli {
 namespace {
@@ -56,7 +56,7 @@ int runDockerThrough(const Endpoint& endpoint, const Words& arguments, Process::
     if (hasGotSigterm.exchange(false)) docker.signal(SIGTERM);
     pollfd waiting{listener.get(), POLLIN, 0};
     if (::poll(&waiting, 1, 10) <= 0) continue;
-    base::Fd accepted(::accept4(listener.get(), nullptr, nullptr, SOCK_CLOEXEC));
+    base::Fd accepted = acceptFrom(listener);
     if (!accepted) continue;
     threads.emplace_back([&serve, &connection = connections.emplace_back(std::move(accepted))] {
       try {

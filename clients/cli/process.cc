@@ -2,7 +2,6 @@
 
 #include <fcntl.h>
 #include <spawn.h>
-#include <sys/mman.h>
 #include <sys/wait.h>
 
 #include <algorithm>
@@ -10,7 +9,11 @@
 #include <filesystem>
 #include <system_error>
 
+#include "base/command.h"
 #include "base/text_file.h"
+#include "clients/cli/sockets.h"
+
+extern "C" char** environ;  // NOLINT(readability-redundant-declaration): macOS lacks it
 
 namespace cli {
 namespace {
@@ -38,6 +41,7 @@ Process::Process(const Words& words, Streams streams, const Words& unset) {
   ::posix_spawn_file_actions_adddup2(&files, streams.in, STDIN_FILENO);
   ::posix_spawn_file_actions_adddup2(&files, streams.out, STDOUT_FILENO);
   ::posix_spawn_file_actions_adddup2(&files, streams.err, STDERR_FILENO);
+  const auto lock = lockSocketCreation();
   const int error =
       ::posix_spawnp(&pid_, arguments[0], &files, nullptr, arguments.data(), environment.data());
   ::posix_spawn_file_actions_destroy(&files);
@@ -77,11 +81,7 @@ void Process::signal(int number) {
   if (!hasEnded()) ::kill(pid_, number);
 }
 
-MemoryFile::MemoryFile(std::string_view content) : file_(::memfd_create("drover", MFD_CLOEXEC)) {
-  if (!file_ ||
-      ::pwrite(fd(), content.data(), content.size(), 0) != static_cast<ssize_t>(content.size()))
-    throwErrno("cannot create a memory file");
-}
+MemoryFile::MemoryFile(std::string_view content) : file_(base::memoryFile(content)) {}
 
 std::string MemoryFile::text() const {
   std::string content(static_cast<size_t>(::lseek(fd(), 0, SEEK_END)), '\0');

@@ -1,11 +1,8 @@
 #include "clients/cli/ui_server.h"
 
-#include <sys/socket.h>
-
 #include <system_error>
 
-#include "base/acceptor.h"
-#include "base/tcp.h"
+#include "clients/cli/sockets.h"
 #include "clients/cli/ui_relay.h"
 
 namespace cli {
@@ -18,7 +15,7 @@ constexpr std::chrono::milliseconds pauseAfterFailedAccept(50);
 
 UiServer::UiServer(Endpoint endpoint, uint16_t port)
     : endpoint_(std::move(endpoint)),
-      listener_(base::listenTcp("127.0.0.1", port)),
+      listener_(listenOnLoopback(port)),
       port_(boundPortOf(listener_)),
       access_(port_) {}
 
@@ -32,9 +29,8 @@ std::string UiServer::createLink() {
 }
 
 void UiServer::accept() {
-  base::Fd socket(::accept4(listener_.get(), nullptr, nullptr, SOCK_CLOEXEC));
+  base::Fd socket = acceptFrom(listener_);
   if (!socket) return std::this_thread::sleep_for(pauseAfterFailedAccept);
-  base::tuneTcp(socket.get());
   if (browsers_.size() >= maxConnections) {
     Connection(std::move(socket))
         .write(closingErrorResponse(

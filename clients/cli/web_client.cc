@@ -13,6 +13,7 @@
 #include "base/http.h"
 #include "clients/cli/errors.h"
 #include "clients/cli/owned.h"
+#include "clients/cli/sockets.h"
 #include "clients/cli/table.h"
 
 namespace cli {
@@ -32,8 +33,8 @@ base::Fd connectToWeb(const ServerAddress& server) {
   const Owned<addrinfo, ::freeaddrinfo> addresses(first);
   int cause = 0;
   for (const addrinfo* each = first; each; each = each->ai_next) {
-    base::Fd socket(::socket(each->ai_family, SOCK_STREAM | SOCK_CLOEXEC, 0));
-    // The timeout for sending also limits connect().
+    base::Fd socket = openSocket(each->ai_family);
+    // On Linux, the timeout for sending also limits connect().
     ::setsockopt(socket.get(), SOL_SOCKET, SO_SNDTIMEO, &webSendTimeout, sizeof(timeval));
     ::setsockopt(socket.get(), SOL_SOCKET, SO_RCVTIMEO, &webReadTimeout, sizeof(timeval));
     if (socket && ::connect(socket.get(), each->ai_addr, each->ai_addrlen) == 0) return socket;
