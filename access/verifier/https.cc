@@ -6,6 +6,7 @@
 #include <stdexcept>
 
 #include "access/verifier/outcome.h"
+#include "base/system_ca.h"
 #include "base/url.h"
 
 namespace verifier {
@@ -30,9 +31,9 @@ Https::Https(const rapidjson::Value& settings) : curl_(::curl_easy_init(), ::cur
   ::curl_easy_setopt(curl, CURLOPT_TIMEOUT, requestSeconds);
   ::curl_easy_setopt(curl, CURLOPT_USERAGENT, "drover");
   ::curl_easy_setopt(curl, CURLOPT_WRITEFUNCTION, appendResponse);
-  if (base::text(settings, "ca").empty()) return;
-  ::curl_easy_setopt(curl, CURLOPT_CAINFO, ownCaFile);
-  ::curl_easy_setopt(curl, CURLOPT_CAPATH, nullptr);
+  const bool hasOwnCa = !base::text(settings, "ca").empty();
+  ::curl_easy_setopt(curl, CURLOPT_CAINFO, hasOwnCa ? ownCaFile : base::systemCaFile());
+  if (hasOwnCa) ::curl_easy_setopt(curl, CURLOPT_CAPATH, nullptr);
 }
 
 Https::Response Https::send(const std::string& url, const std::vector<std::string>& headers,

@@ -6,12 +6,12 @@
 #include <cstdlib>
 #include <set>
 
+#include "base/system_ca.h"
 #include "base/wall_clock.h"
 
 namespace verifier {
 namespace {
 
-constexpr const char* systemCaFile = "/etc/ssl/certs/ca-certificates.crt";
 constexpr size_t filtersPerSearch = 200;
 
 std::string hexOfGuid(const std::string& bytes) {
@@ -57,7 +57,7 @@ std::string memberFilter(const std::string& dn) {
 LdapDirectory::LdapDirectory(const rapidjson::Value& settings)
     : settings_(settings),
       isActiveDirectory_(setting("flavor") == "ad"),
-      connection_(setting("url"), setting("ca").empty() ? systemCaFile : ownCaFile) {
+      connection_(setting("url"), setting("ca").empty() ? base::systemCaFile() : ownCaFile) {
   bindForSearches();
 }
 

@@ -9,6 +9,7 @@
 #include <stdexcept>
 
 #include "base/digest.h"
+#include "base/system_ca.h"
 #include "base/tls.h"
 #include "clients/cli/owned.h"
 #include "clients/cli/table.h"
@@ -33,6 +34,11 @@ void freeCertificates(STACK_OF(X509) * all) {
 }
 
 // At least one certificate.
+int addSystemAuthorities(X509_STORE* store) {
+  if (!std::getenv("SSL_CERT_FILE")) X509_STORE_load_file(store, base::systemCaFile());
+  return X509_STORE_set_default_paths(store);
+}
+
 class Certificates {
  public:
   explicit Certificates(const std::string& text) : all_(sk_X509_new_null()) {
@@ -66,7 +72,7 @@ class Certificates {
     const Owned<X509_STORE_CTX, X509_STORE_CTX_free> check(X509_STORE_CTX_new());
     requireOpenSsl(store && check &&
                        (authority ? X509_STORE_add_cert(store.get(), authority)
-                                  : X509_STORE_set_default_paths(store.get())) == 1 &&
+                                  : addSystemAuthorities(store.get())) == 1 &&
                        X509_STORE_CTX_init(check.get(), store.get(), (*this)[0], all_.get()) == 1 &&
                        X509_STORE_CTX_set_default(check.get(), "ssl_server") == 1,
                    "verify a certificate");
