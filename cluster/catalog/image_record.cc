@@ -35,7 +35,7 @@ std::optional<Records> imageRecords(std::string_view list) {
     if (!id) return std::nullopt;
     if (id->size() > maxRecordName || docker::isInternal(each)) continue;
     if (records.size() == maxObjectRecords) break;  // the newest come first
-    size_t room = maxObjectRecord - 128;
+    size_t room = maxObjectRecord - 192;
     std::vector<std::string_view> tags = namesIn(image->find("RepoTags"), room);
     std::vector<std::string_view> digests = namesIn(image->find("RepoDigests"), room);
     std::string record;
@@ -51,9 +51,13 @@ std::optional<Records> imageRecords(std::string_view list) {
   return records;
 }
 
-std::string withContent(const std::string& record, std::string_view content) {
+std::string withInspection(const std::string& record, const InspectedImage& image) {
   std::optional<docker::JsonObject> json = docker::JsonObject::parse(record);
-  json->set("Content", docker::jsonString(content));
+  json->set("Content", docker::jsonString(image.content));
+  // The limit keeps the record within maxObjectRecord.
+  constexpr size_t maxPlatform = 24;
+  const std::string platform = docker::jsonString(image.platform);
+  if (!image.platform.empty() && platform.size() <= maxPlatform) json->set("Platform", platform);
   return json->text();
 }
 
@@ -76,6 +80,7 @@ std::optional<ImageFacts> imageFacts(std::string_view record) {
   add("RepoDigests");
   facts.created = base::number(json, "Created");
   facts.content = base::text(json, "Content");
+  facts.platform = base::text(json, "Platform");
   return facts;
 }
 

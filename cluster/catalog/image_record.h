@@ -6,8 +6,8 @@
 //   {"RepoTags":["busybox:latest"],"RepoDigests":["busybox@sha256:3fbc..."],"Created":1668473634}
 //
 // and {} for one without a name. Created is there if there are tags, which of two images of one tag
-// is the newer. Content is the hash of docker/image_content.h. Parents of images, which the engine
-// lists only with all=1, have no records. Pure.
+// is the newer. Content and Platform are those of docker/image_content.h. Parents of images, which
+// the engine lists only with all=1, have no records. Pure.
 
 #include <optional>
 #include <string>
@@ -22,14 +22,19 @@ namespace catalog {
 
 // Of the engine's GET /images/json. Nothing if that is no such list.
 std::optional<Records> imageRecords(std::string_view list);
-// Returns the record with the member Content.
-std::string withContent(const std::string& record, std::string_view content);
+// What only an image's inspection shows. Both are empty if it failed.
+struct InspectedImage {
+  std::string content, platform;
+};
+// Returns the record with the members Content and Platform.
+std::string withInspection(const std::string& record, const InspectedImage& image);
 
 struct ImageFacts {
   std::vector<std::string> names;  // repo:tag and then repo@digest
   size_t tags = 0;                 // how many of them are tags
   uint64_t created = 0;            // seconds since 1970; 0: the record does not say
   std::string content = {};        // empty: the record does not say
+  std::string platform = {};       // likewise
 };
 // Nothing for what is too large for a record of an image. What is no record of one has no names.
 std::optional<ImageFacts> imageFacts(std::string_view record);

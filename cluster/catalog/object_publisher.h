@@ -15,6 +15,7 @@
 #include "base/log.h"
 #include "base/loop.h"
 #include "base/task.h"
+#include "cluster/catalog/image_record.h"
 #include "cluster/catalog/record_feed.h"
 #include "cluster/catalog/tag_index.h"
 #include "cluster/nodes.h"
@@ -77,8 +78,8 @@ class ObjectPublisher {
   const TagIndex& tags_;
   IsFetched isFetched_;
   std::function<void()> complete_;
-  std::optional<Tags> ourTags_;                  // of our engine, as last read since start()
-  std::map<std::string, std::string> contents_;  // by image ID; see docker/image_content.h
+  std::optional<Tags> ourTags_;                     // of our engine, as last read since start()
+  std::map<std::string, InspectedImage> contents_;  // by image ID
   bool started_ = false;
   uint64_t starts_ = 0;  // how often it was
   std::vector<std::unique_ptr<Kept>> kept_;

@@ -59,6 +59,7 @@ struct Container {
 struct Image {
   std::string id;
   std::vector<std::string> names;  // repo:tag, repo@digest
+  std::string platform = {};       // os/architecture[/variant]; empty: not known
   bool operator==(const Image&) const = default;
 };
 

@@ -94,7 +94,7 @@ bool runsPlatform(const Decision& decision, const NodeInfo& node, std::string* w
     return why && no(why, "is " + node.platform + "; --platform requires " + asked);
   }
   const std::vector<std::string>& offered = decision.options.imagePlatforms;
-  bool canRun = offered.empty() || decision.hasImage[node.slot] > 0 ||
+  bool canRun = offered.empty() ||
                 std::any_of(offered.begin(), offered.end(),
                             [&](const std::string& each) { return runs(node.platform, each); });
   if (canRun) return true;

@@ -86,9 +86,7 @@ bool isForEngine(const Decision& decision,
   return any;
 }
 
-}  // namespace
-
-Placement place(const labels::Policy& policy, const World& world, const Options& options) {
+Placement rankNodes(const labels::Policy& policy, const World& world, const Options& options) {
   Decision decision(policy, world, options);
   std::vector<Ranked> left;
   std::vector<std::pair<const NodeInfo*, const Filter*>> out;
@@ -135,6 +133,23 @@ Placement place(const labels::Policy& policy, const World& world, const Options&
     placement.isForEngine = isForEngine(decision, out);
   }
   return placement;
+}
+
+}  // namespace
+
+// An image that was built or loaded here exists for one platform only. A registry may have more, so
+// the other nodes remain the fallback, and a container that belongs to a node does not leave it.
+Placement place(const labels::Policy& policy, const World& world, const Options& options) {
+  std::vector<std::string> stored;
+  if (policy.platform.empty() && options.onlyNode.empty() && !options.preferred.outranksSoftRules)
+    stored = world.platformsWithImage(policy.image);
+  if (!stored.empty()) {
+    Options narrowed = options;
+    narrowed.imagePlatforms = std::move(stored);
+    Placement placement = rankNodes(policy, world, narrowed);
+    if (!placement.candidates.empty()) return placement;
+  }
+  return rankNodes(policy, world, options);
 }
 
 }  // namespace scheduler

@@ -131,7 +131,7 @@ void Scheduler::volumeChanged(const cluster::NodeId& owner, const std::string& n
 
 void Scheduler::imageChanged(const cluster::NodeId& owner, const std::string& id,
                              const catalog::ImageFacts& facts) {
-  objectPublisher_[owner].images[id] = {id, facts.names};
+  objectPublisher_[owner].images[id] = {id, facts.names, facts.platform};
   stale_.emplace(owner, docker::ObjectKind::image);
 }
 

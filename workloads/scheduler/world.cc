@@ -23,6 +23,12 @@ std::string decimal(double number) {
   return {std::begin(text), end};
 }
 
+// Returns the field that has the names of the images for a platform, whatever its variant.
+std::string imageFieldFor(std::string_view platform) {
+  return std::string("image.").append(
+      platform.substr(0, platform.find('/', platform.find('/') + 1)));
+}
+
 // What an image is called: its id, its names, and their repositories.
 std::set<std::string> namesOf(const Image& image) {
   std::set<std::string> names{image.id};
@@ -278,15 +284,31 @@ void World::dropName(const Container& container) {
 void World::setImages(std::string_view node, std::vector<Image> images) {
   NodeInfo* found = state(node);
   if (!found || found->images == images) return;
-  for (const Image& image : found->images) {
-    for (const std::string& name : namesOf(image))
-      note(false, labels::field::image, name, found->slot);
-  }
+  const auto index = [&](bool isThere) {
+    for (const Image& image : found->images) {
+      for (const std::string& name : namesOf(image)) {
+        note(isThere, labels::field::image, name, found->slot);
+        if (!image.platform.empty())
+          note(isThere, imageFieldFor(image.platform), name, found->slot);
+      }
+    }
+  };
+  index(false);
   found->images = std::move(images);
-  for (const Image& image : found->images) {
-    for (const std::string& name : namesOf(image))
-      note(true, labels::field::image, name, found->slot);
-  }
+  index(true);
+}
+
+std::vector<std::string> World::platformsWithImage(std::string_view image) const {
+  std::vector<std::string> platforms;
+  eachNode([&platforms](const NodeInfo& node) {
+    if (!node.platform.empty() && std::ranges::find(platforms, node.platform) == platforms.end())
+      platforms.push_back(node.platform);
+  });
+  if (platforms.size() < 2) return {};
+  const std::string name = docker::listedImageName(image);
+  std::erase_if(platforms,
+                [&](const auto& each) { return find(imageFieldFor(each), name).empty(); });
+  return platforms;
 }
 
 void World::setVolumes(std::string_view node, std::vector<Volume> volumes) {

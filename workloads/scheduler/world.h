@@ -88,6 +88,9 @@ class World {
   void eraseContainer(std::string_view id);
   // All of a node's.
   void setImages(std::string_view node, std::vector<Image> images);
+  // Returns those of the nodes' platforms for which some node has this image. The result is empty
+  // if all nodes have the same platform.
+  std::vector<std::string> platformsWithImage(std::string_view image) const;
   void setVolumes(std::string_view node, std::vector<Volume> volumes);
   // Whether some node says that a volume is on all of them.
   bool isShared(std::string_view volume) const;

@@ -262,3 +262,31 @@ Test(filters, plugins_count_only_where_they_are_known) {
   }
   cr_expect_eq(small::nodesFor(world, policy), "a c");
 }
+
+Test(filters, a_mixed_cluster_prefers_the_platforms_for_which_it_has_the_image) {
+  World world = with(small::node("a"));
+  scheduler::Node arm = small::node("b");
+  arm.architecture = "aarch64";
+  world.putNode(arm);
+  Policy policy = asking({});
+  policy.image = "app";
+  const scheduler::Image forAmd64{"sha256:1", {"app:latest"}, "linux/amd64"};
+  cr_expect_eq(verdict(world, policy, "b"), "");
+
+  // It does not matter which node has the image.
+  world.setImages("id-b", {forAmd64});
+  cr_expect_eq(verdict(world, policy, "b"),
+               "platform: is linux/arm64; the image is for linux/amd64");
+  cr_expect_eq(verdict(world, policy, "b", {.onlyNode = "id-b"}), "");
+  cr_expect_eq(verdict(world, policy, "b", {.preferred = {"id-b", "has its data", true}}), "");
+
+  world.setImages("id-a", {forAmd64});
+  world.setImages("id-b", {{"sha256:2", {"app:latest"}, "linux/arm64/v8"}});
+  cr_expect_eq(verdict(world, policy, "a") + verdict(world, policy, "b"), "");
+
+  world.setImages("id-b", {});
+  scheduler::Node drained = small::node("a");
+  drained.availability = scheduler::Availability::drain;
+  world.putNode(drained);
+  cr_expect_eq(verdict(world, policy, "b"), "");
+}
