@@ -26,14 +26,8 @@ install(FILES contrib/completion/drover.bash RENAME drover
 install(PROGRAMS contrib/drain DESTINATION ${CMAKE_INSTALL_DATADIR}/drover)
 install(PROGRAMS contrib/rancher-compose DESTINATION ${CMAKE_INSTALL_BINDIR})
 
-# install_link(DIRECTORY NAME): another name for droverd, under which it is the CLI.
-function(install_link directory name)
-  file(RELATIVE_PATH target /${directory} /${CMAKE_INSTALL_SBINDIR}/droverd)
-  file(CREATE_LINK ${target} ${GENERATED}/${name} SYMBOLIC)
-  install(FILES ${GENERATED}/${name} DESTINATION ${directory})
-endfunction()
-install_link(${CMAKE_INSTALL_BINDIR} drover)
-install_link(libexec/docker/cli-plugins docker-drover)
+file(CREATE_LINK ../libexec/docker/cli-plugins/docker-drover ${GENERATED}/drover SYMBOLIC)
+install(FILES ${GENERATED}/drover DESTINATION ${CMAKE_INSTALL_BINDIR})
 
 install(FILES README.md DESTINATION ${CMAKE_INSTALL_DATADIR}/doc/drover)
 install(DIRECTORY docs DESTINATION ${CMAKE_INSTALL_DATADIR}/doc/drover PATTERN "*.in" EXCLUDE)

@@ -16,6 +16,7 @@ from harness.endpoint import Endpoint
 from harness.engine import REPOSITORY, process_fds
 
 BINARY = Path(os.environ.get("DROVERD", REPOSITORY / "build/release/droverd")).resolve()
+PLUGIN = BINARY.with_name("docker-drover")
 
 
 def is_sanitized():

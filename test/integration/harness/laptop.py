@@ -5,7 +5,7 @@ import subprocess
 import tempfile
 from pathlib import Path
 
-from harness.droverd import BINARY
+from harness.droverd import PLUGIN
 from harness.endpoint import Endpoint
 from harness.terminal import Terminal
 from harness.toolchain import CLIENT_PATH
@@ -15,7 +15,7 @@ class Laptop:
     def __init__(self, workdir):
         self.home = Path(tempfile.mkdtemp(prefix="u", dir=workdir))
         (self.home / "cli-plugins").mkdir()
-        (self.home / "cli-plugins/docker-drover").symlink_to(BINARY)
+        (self.home / "cli-plugins/docker-drover").symlink_to(PLUGIN)
         (self.home / "bin").mkdir()
         # Keeps the Docker CLI away from the default socket of the machine that runs the tests.
         no_daemon = Endpoint(f"unix://{self.home}/no-daemon.sock", self.home, path=f"{self.home}/bin:{CLIENT_PATH}")

@@ -4,7 +4,7 @@ import dataclasses
 import json
 
 from harness import toolchain
-from harness.droverd import BINARY
+from harness.droverd import PLUGIN
 
 
 def with_plugin(endpoint):
@@ -13,7 +13,7 @@ def with_plugin(endpoint):
     plugins = directory / "cli-plugins"
     if not plugins.exists():
         plugins.mkdir(parents=True)
-        (plugins / "docker-drover").symlink_to(BINARY)
+        (plugins / "docker-drover").symlink_to(PLUGIN)
         if toolchain.IS_CURRENT:
             (plugins / "docker-compose").symlink_to(toolchain.TOOLS / "cli-plugins/docker-compose")
     return dataclasses.replace(endpoint, config_dir=directory)
