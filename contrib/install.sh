@@ -7,11 +7,13 @@ usage() {
   cat <<'END'
 usage: sudo sh install.sh [OPTION]...
 
---package FILE|URL      the package to install; required unless drover is installed
+--version VERSION       download this version (default: this script's, unless drover is installed)
+--package PATH|URL      install this .deb, .rpm or .tar.gz instead; or the one that suits this host
+                        from the directory of a release, whose URL ends with a slash
+--sha256 HEX            the file's checksum (default: the one in FILE.sha256 or URL.sha256)
 --container             run droverd as a container; --package names its image
---sha256 HEX            its checksum (default: the one in FILE.sha256 or URL.sha256)
---version VERSION       download this version from $DROVER_RELEASE_URL instead
---init                  create a cluster
+--init                  create a cluster; a new installation also prints a sign-in link for the web UI
+--no-web                with --init, leave the web listener off and create no user
 --join HOST[:PORT]      join the cluster of this node (repeatable)
 --token-file FILE       the file with the join token
 --advertise ADDRESS     the IP address or interface on which other nodes reach this one
@@ -21,7 +23,10 @@ usage: sudo sh install.sh [OPTION]...
 --unlock-key-file FILE  the file with the unlock key, if the cluster uses autolock
 --no-docker             install neither Docker Engine nor Compose
 --dry-run               run the checks, and change nothing
+--print-file            print the name of the release's file for this host, and change nothing
 --uninstall             remove drover; Docker, the containers and /var/lib/drover stay
+
+DROVER_RELEASE_URL replaces the download location, and DROVER_RELEASE_KEY the key that signs releases.
 END
 }
 
@@ -31,6 +36,8 @@ changed() { say "$*" && has_changed=1; }
 has() { command -v "$1" >/dev/null; }
 cluster() { docker -H "$socket" "$@"; }
 engine() { docker -H unix:///var/run/docker.sock "$@"; }
+start_docker() { systemctl -q is-active docker || quietly "cannot start Docker Engine" systemctl enable --now docker; }
+is_listening() { grep -qsE "^ *[0-9]+: [0-9A-F]+:$1 [0:]+ 0A" /proc/net/tcp /proc/net/tcp6; } # a TCP port, in hexadecimal
 swarm_state() { cluster info --format '{{.Swarm.LocalNodeState}}' 2>/dev/null || true; }
 
 # quietly ERROR COMMAND...: shows the command's output only if it fails.
@@ -52,7 +59,7 @@ parse() {
   while [ $# -gt 0 ]; do
     option=${1%%=*} value=
     case $option in
-      --init | --container | --no-docker | --dry-run | --uninstall | --help | -h) ;;
+      --init | --container | --no-docker | --no-web | --dry-run | --print-file | --uninstall | --help | -h) ;;
       "$1") [ $# -gt 1 ] && value=$2 && shift ;;
       *) value=${1#*=} ;;
     esac
@@ -62,12 +69,14 @@ parse() {
       --init) init=1 && continue ;;
       --container) kind=image && continue ;;
       --no-docker) no_docker=1 && continue ;;
+      --no-web) no_web=1 && continue ;;
+      --print-file) print_file=1 && continue ;;
       --dry-run) dry_run=1 && continue ;;
       --uninstall) uninstall=1 && continue ;;
       --help | -h) usage && exit ;;
       --package) package=$value ;;
       --sha256) sha256=$value ;;
-      --version) version=$value ;;
+      --version) version=${value#v} ;;
       --token-file) token_file=$value ;;
       --unlock-key-file) unlock_file=$value ;;
       --advertise) advertise=$value ;;
@@ -91,8 +100,17 @@ parse() {
 check_host() {
   [ "$(id -u)" = 0 ] || fail "this script must run as root; use sudo"
   [ -d /run/systemd/system ] || fail "this host does not run systemd"
+  system=$(sed -En 's/^ID(_LIKE)?=//p' /etc/os-release | tr -d \"\' | xargs)
+  case " $system " in
+    *" debian "* | *" ubuntu "*) ! has apt-get || manager=deb ;;
+    *" rhel "* | *" fedora "*) ! has dnf || manager=rpm ;;
+  esac
   [ ! -e "$home/release" ] || kind=image
-  has "find_$kind" || fail "droverd runs as a container on this host; use --container"
+  case $kind:$package:$(od -An -N2 -tx1 -- "$package" 2>/dev/null) in :*.tar.gz:* | :*' 1f 8b') kind=archive ;; esac
+  [ ! -e "$manifest" ] || [ "$kind" != image ] || fail "drover is installed from an archive on this host; omit --container, or run --uninstall first"
+  [ ! -e "$manifest" ] || kind=archive
+  [ -n "${kind:=$manager}" ] ||
+    fail "there is no package for this distribution (${system%% *}); pass the .tar.gz with --package, or use --container"
   "find_$kind"
   case $(engine info --format '{{.Swarm.LocalNodeState}}' 2>/dev/null) in
     '' | inactive) ;;
@@ -100,22 +118,48 @@ check_host() {
   esac
 }
 
-fetch_package() {
-  if [ -n "$version" ]; then
-    [ -n "$release_url" ] || fail "--version needs a download location in DROVER_RELEASE_URL; use --package"
-    package=$release_url/$("url_of_$kind")
-  fi
-  case $package in
-    '') [ -n "$installed" ] || fail "drover is not installed; name its package with --package" ;;
+# get SOURCE FILE
+get() {
+  case $1 in
     http://* | https://*)
       has curl || fail "curl is not installed; install it, or pass the package as a file"
-      quietly "cannot download the package" curl -fsSL -o "$file" "$package"
-      [ -n "$sha256" ] || sha256=$(curl -fsSL "$package.sha256" | cut -d' ' -f1)
-      [ -n "$sha256" ] || fail "the package has no checksum; pass it with --sha256" ;;
-    *)
-      quietly "cannot read the package" cp -- "$package" "$file"
-      [ -n "$sha256" ] || [ ! -e "$package.sha256" ] || sha256=$(cut -d' ' -f1 <"$package.sha256") ;;
+      quietly "cannot download ${1##*/}" curl -fsSL --retry 2 -Y 1 -y 60 -o "$2" "$1" ;;
+    *) quietly "cannot read $1" cp -- "$1" "$2" ;;
   esac
+}
+
+# Replaces the directory in $package with its file for this host, and sets $sha256.
+choose_file() {
+  get "${package%/}/SHA256SUMS" "$work/sums"
+  if [ -n "$release_key" ]; then
+    has openssl || fail "openssl is not installed; it verifies the release's signature"
+    get "${package%/}/SHA256SUMS.sig" "$work/signature"
+    echo "$release_key" | base64 -d >"$work/key" || fail "DROVER_RELEASE_KEY is not in base64"
+    openssl dgst -sha256 -keyform DER -verify "$work/key" -signature "$work/signature" "$work/sums" >/dev/null 2>&1 ||
+      fail "the signature of the release is invalid; do not install it"
+  fi
+  line=$(grep -Em1 "^[0-9a-f]{64}  drover[_-][0-9][^/ ]*$suffix\$" "$work/sums") ||
+    fail "the release has no $kind for $(uname -m)"
+  package=${package%/}/${line##* } sha256=${sha256:-${line%% *}}
+}
+
+find_source() {
+  [ -n "$package$version$installed" ] || [ -z "$release_url" ] || version=$own_version
+  if [ -n "$version" ]; then
+    [ -n "$release_url" ] || fail "--version needs a download location in DROVER_RELEASE_URL; use --package"
+    package=$release_url/v$version/
+    [ -n "$release_key" ] || ! has "url_of_$kind" || package=$release_url/$("url_of_$kind")
+  fi
+  [ -n "$package$installed" ] || fail "drover is not installed; name its package with --package"
+  if [ -d "$package" ] || [ "$package" != "${package%/}" ]; then choose_file; fi
+}
+
+fetch_package() {
+  get "$package" "$file"
+  [ -z "$sha256" ] || return 0
+  case $package in http://* | https://*) ;; *) [ -e "$package.sha256" ] || return 0 ;; esac
+  ! (get "$package.sha256" "$work/sums") 2>/dev/null || sha256=$(cut -d' ' -f1 <"$work/sums")
+  [ -n "$sha256" ] || fail "the package has no checksum; pass it with --sha256"
 }
 
 check_package() {
@@ -123,6 +167,8 @@ check_package() {
     fail "the package does not match its SHA-256 checksum; download it again"
   [ -n "$installed" ] && cmp -s "$file" "$kept" || is_new=1
   "read_$kind"
+  # Otherwise a server could offer an older release, whose signature is valid too.
+  case $wanted in "$version"-* | "${version:-$wanted}") ;; *) fail "the download is version $wanted, not $version" ;; esac
   # Nodes work together only if they are at most one minor release apart.
   echo "${installed:-$wanted} $wanted" | awk -F'[ .-]' '{ exit !($1 == $5 ? ($6 - $2) ^ 2 <= 1 : $5 == $1 + 1 && $6 == 0) }' ||
     fail "version $wanted is more than one release away from $installed; install the releases between them first"
@@ -145,8 +191,7 @@ check_cluster() {
     locked) return ;;
   esac
   [ -n "$init$joins" ] || return 0
-  ! grep -qsE '^ *[0-9]+: [0-9A-F]+:0949 [0:]+ 0A' /proc/net/tcp /proc/net/tcp6 ||
-    fail "another program listens on TCP port 2377; stop it"
+  ! is_listening 0949 || fail "another program listens on TCP port 2377; stop it"
   [ -n "$joins" ] || return 0
   [ -r "$token_file" ] || fail "--join needs a readable --token-file"
   token=$(tr -d '[:space:]' <"$token_file")
@@ -157,78 +202,101 @@ check_cluster() {
     fail "$(sed 's/^{"message":"//; s/"}$//; s/\\"/"/g' "$work/log")"
 }
 
-# drover is installed as one of two kinds, the Debian package or the container image. Each has:
-#   find_KIND           checks the host, and sets $installed and $kept
-#   url_of_KIND         prints the path of $version below the download location
+# drover is installed as one of four kinds: deb, rpm, archive or image. Each has:
+#   find_KIND           checks the host, and sets $installed, $kept and $suffix, which ends its file's name
 #   read_KIND           checks $file, and sets $wanted
-#   prepare_KIND        installs what droverd needs
-#   install_KIND FILE, remove_KIND, pid_of_KIND
-# User data has a size limit, so it contains only the code of one kind.
+#   install_KIND FILE, remove_KIND
+#   url_of_KIND         optional: the path of $version on a server without signatures
 
-# BEGIN package
 apt_get() { DEBIAN_FRONTEND=noninteractive apt-get -qq -y -o DPkg::Lock::Timeout=300 "$@"; }
 version_of() { dpkg-query -Wf '${db:Status-Status} ${Version}' "$1" 2>/dev/null | sed -n 's/^installed //p'; }
-url_of_package() { echo "$(sed -n 's/^VERSION_CODENAME=//p' /etc/os-release)/drover_$version-1_$(dpkg --print-architecture).deb"; }
-install_package() { apt_get install --reinstall --allow-downgrades --no-install-recommends -o Dpkg::Options::=--force-confold "$1"; }
-remove_package() { apt_get remove drover; }
-pid_of_package() { systemctl show -p MainPID --value droverd; }
+has_deb() { [ -n "$(version_of "$1")" ]; }
+has_rpm() { rpm -q --whatprovides "$1" >/dev/null; }
+add_deb() { update_lists && apt_get install --no-install-recommends "$@"; }
+add_rpm() { dnf -qy --setopt=install_weak_deps=False install "$@"; }
+update_lists() { [ -n "$has_lists" ] || apt_get update && has_lists=1; }
 
-find_package() {
-  has apt-get || fail "this host has no apt-get; use --container"
-  [ -z "$no_docker" ] || has docker || fail "Docker is not installed; install it, or omit --no-docker"
-  installed=$(version_of drover) kept=$cache/installed.deb
+check_programs() {
+  getconf GNU_LIBC_VERSION 2>/dev/null | awk -F'[ .]' '{ is_new = $2 * 1000 + $3 >= 2034 } END { exit !is_new }' ||
+    fail "drover needs glibc 2.34 or later, as in Debian 12, Ubuntu 22.04 and RHEL 9; upgrade this host, or use --container"
+  case ${system%% *} in rhel | fedora) repository=${system%% *} ;; rocky | almalinux | centos) repository=centos ;; esac
+  if [ -n "$no_docker" ]; then
+    has docker || fail "Docker is not installed; install it, or omit --no-docker"
+  elif [ "$manager" != deb ] && [ -z "${manager:+$repository}" ]; then
+    has dockerd || fail "Docker Engine is not installed; install it first"
+  fi
 }
 
-read_package() {
-  [ "$(dpkg-deb --contents "$file" >/dev/null 2>&1 && dpkg-deb -f "$file" Package)" = drover ] ||
-    fail "the package is damaged or is not drover's; build or download it again, or use --container for an image"
-  [ "$(dpkg-deb -f "$file" Architecture)" = "$(dpkg --print-architecture)" ] ||
-    fail "the package is for $(dpkg-deb -f "$file" Architecture), but this host is $(dpkg --print-architecture)"
-  wanted=$(dpkg-deb -f "$file" Version)
-  [ -n "$is_new" ] || return 0
-  update_lists
-  quietly "the package does not fit this release of the distribution" apt_get --simulate --allow-downgrades install "$file"
+install_docker() {
+  changed "installing Docker Engine"
+  if [ "$manager" = rpm ]; then
+    say "adding Docker's repository"
+    get "https://download.docker.com/linux/$repository/docker-ce.repo" /etc/yum.repos.d/docker-ce.repo
+    set -- docker-ce docker-ce-cli containerd.io
+  else
+    quietly "cannot update the package lists" update_lists
+    set -- docker.io ca-certificates
+    ! apt-cache policy docker-cli | grep -q 'Candidate: [0-9]' || set -- "$@" docker-cli
+    [ ! -d /sys/kernel/security/apparmor ] || set -- "$@" apparmor
+  fi
+  quietly "cannot install Docker Engine" "add_$manager" "$@"
 }
 
-prepare_package() {
-  [ -n "$no_docker" ] || install_docker
-  [ -n "$is_new" ] || return 0
+prepare_host() {
+  if [ -z "$no_docker" ]; then
+    has dockerd || install_docker
+    start_docker
+  fi
+  [ -n "$is_new" ] && [ -n "$manager" ] || return 0
+  names='python3-yaml git openssh-client'
+  [ "$manager" = deb ] || names='python3-pyyaml git-core openssh-clients tar'
+  [ "$manager" = rpm ] || names="$names dehydrated"
   set --
-  for each in haproxy dehydrated curl wireguard-go python3-yaml git openssh-client; do [ -n "$(version_of $each)" ] || set -- "$@" $each; done
-  # The package has its own restic only where the distribution's is too old.
-  dpkg-deb --contents "$file" | grep -q 'libexec/drover/restic$' || [ -n "$(version_of restic)" ] || set -- "$@" restic
-  [ $# = 0 ] || quietly "cannot install $*" apt_get install --no-install-recommends "$@"
+  for each in nftables wireguard-tools haproxy curl $names $uncarried; do "has_$manager" "$each" || set -- "$@" "$each"; done
+  [ $# = 0 ] || quietly "cannot install $*" "add_$manager" "$@"
+  has dehydrated || "add_$manager" dehydrated >/dev/null 2>&1 ||
+    say "warning: Let's Encrypt needs dehydrated; enable EPEL, and install it"
   # droverd runs its own HAProxy.
   case " $* " in *" haproxy "*) systemctl -q disable --now haproxy 2>/dev/null ;; esac
 }
 
-update_lists() {
-  [ -n "$has_lists" ] || quietly "cannot update the package lists" apt_get update
-  has_lists=1
-}
-
-install_docker() {
-  if ! has dockerd; then
-    changed "installing Docker Engine"
-    update_lists
-    set -- docker.io ca-certificates
-    ! apt-cache policy docker-cli | grep -q 'Candidate: [0-9]' || set -- "$@" docker-cli
-    [ ! -d /sys/kernel/security/apparmor ] || set -- "$@" apparmor
-    quietly "cannot install Docker Engine" apt_get install --no-install-recommends "$@"
-  fi
-  systemctl -q is-active docker || quietly "cannot start Docker Engine" systemctl enable --now docker
-  docker compose version >/dev/null 2>&1 || install_compose >"$work/log" 2>&1 ||
+provide_compose() {
+  [ -z "$no_docker" ] && ! docker compose version >/dev/null 2>&1 || return 0
+  has_changed=1
+  mkdir -p "${compose%/*}"
+  for each in /usr/libexec/drover/docker-compose /usr/local/libexec/drover/docker-compose; do
+    [ ! -x $each ] || { ln -sf $each "$compose" && return; }
+  done
+  install_compose >"$work/log" 2>&1 ||
     say "warning: cannot install Compose 2; only docker drover stack and app need it"
 }
 
-# Debian 12 has only Compose 1, so the program comes from Debian 13, with a package state of its own.
+url_of_deb() { echo "$(sed -n 's/^VERSION_CODENAME=//p' /etc/os-release)/drover_$version-1$suffix"; }
+install_deb() { apt_get install --reinstall --allow-downgrades --no-install-recommends -o Dpkg::Options::=--force-confold "$1"; }
+remove_deb() { apt_get remove drover; }
+
+find_deb() {
+  check_programs
+  installed=$(version_of drover) kept=$cache/installed.deb suffix=_$(dpkg --print-architecture).deb
+}
+
+read_deb() {
+  [ "$(dpkg-deb --contents "$file" >"$work/files" 2>/dev/null && dpkg-deb -f "$file" Package)" = drover ] ||
+    fail "the package is damaged or is not drover's .deb; download it again, or use --container for an image"
+  [ "_$(dpkg-deb -f "$file" Architecture).deb" = "$suffix" ] ||
+    fail "the package is for $(dpkg-deb -f "$file" Architecture), but this host is $(dpkg --print-architecture)"
+  wanted=$(dpkg-deb -f "$file" Version)
+  # A package that was built for one release of Debian has only the programs that are too old there.
+  for each in restic wireguard-go; do grep -q "libexec/drover/$each\$" "$work/files" || uncarried="$uncarried $each"; done
+  [ -n "$is_new" ] || return 0
+  quietly "cannot update the package lists" update_lists
+  quietly "the package does not fit this release of the distribution" apt_get --simulate --allow-downgrades install "$file"
+}
+
+# Such a package has no Compose. Debian 12 has only Compose 1, so the program comes from Debian 13.
 install_compose() {
-  has_changed=1
-  apt_get update
-  if apt-cache policy docker-compose | grep -qE 'Candidate: [2-9]'; then
-    apt_get install --no-install-recommends docker-compose
-    return
-  fi
+  update_lists
+  ! apt-cache policy docker-compose | grep -qE 'Candidate: [2-9]' || { add_deb docker-compose; return; }
   # shellcheck disable=SC2016  # for apt
   mirror=$(apt-get indextargets --format '$(REPO_URI)' 'Created-By: Packages' 'Origin: Debian' | grep -v security | head -n 1)
   mkdir -p "$work/apt/lists/partial" && : >"$work/apt/status"
@@ -236,24 +304,68 @@ install_compose() {
   set -- -o Dir::Etc::SourceList="$work/apt/list" -o Dir::Etc::SourceParts=- -o Dir::State="$work/apt" \
     -o Dir::State::Status="$work/apt/status" -o Dir::Cache="$work/apt" -o Acquire::Languages=none
   (cd "$work/apt" && apt_get "$@" update && apt_get "$@" download docker-compose && dpkg -x ./*.deb .) &&
-    install -D "$work/apt/usr/libexec/docker/cli-plugins/docker-compose" /usr/local/lib/docker/cli-plugins/docker-compose
+    install "$work/apt/usr/libexec/docker/cli-plugins/docker-compose" "$compose"
 }
-# END
 
-# BEGIN image
+# dnf neither reinstalls nor downgrades with the command that installs.
+install_rpm() { rpm --upgrade --replacepkgs --oldpackage "$1"; }
+remove_rpm() { rpm --erase drover; }
+
+find_rpm() {
+  check_programs
+  installed=$(rpm -q --qf '%{VERSION}-%{RELEASE}' drover) || installed=
+  kept=$cache/installed.rpm suffix=.$(uname -m).rpm
+}
+
+read_rpm() {
+  [ "$(rpm -K --nosignature "$file" >/dev/null 2>&1 && rpm -qp --qf '%{NAME}' "$file")" = drover ] ||
+    fail "the package is damaged or is not drover's .rpm; download it again, or use --container for an image"
+  machine=$(rpm -qp --qf '%{ARCH}' "$file") wanted=$(rpm -qp --qf '%{VERSION}-%{RELEASE}' "$file")
+  [ "$machine" = "$(uname -m)" ] || fail "the package is for $machine, but this host is $(uname -m)"
+}
+
+# The archive is unpacked into /usr/local, and $manifest lists its files.
+find_archive() {
+  check_programs
+  [ ! -e /usr/sbin/droverd ] || fail "drover is installed as a package on this host; pass a package, or run --uninstall first"
+  [ -n "$manager" ] || for each in nft wg; do has $each || fail "$each is not installed; install nftables and wireguard-tools"; done
+  installed=$(cut -d' ' -f1 "${manifest%/*}/release" 2>/dev/null || true) kept=$cache/installed.tar.gz
+  suffix=_linux_$(uname -m | sed s/x86_64/amd64/\;s/aarch64/arm64/).tar.gz
+}
+
+read_archive() {
+  tar -xzOf "$file" --wildcards '*/share/drover/release' >"$work/release" 2>/dev/null ||
+    fail "the package is damaged or is not drover's .tar.gz; download it again"
+  read -r wanted machine <"$work/release"
+  [ "$machine" = "$(uname -m)" ] || fail "the archive is for $machine, but this host is $(uname -m)"
+}
+
+install_archive() {
+  tar -tzf "$1" | sed -n 's,^[^/]*/,/usr/local/,; /[^/]$/p' >"$work/files" &&
+    (umask 022 && tar -xzf "$1" -C /usr/local --strip-components 1 --no-overwrite-dir --keep-directory-symlink) || return
+  [ -e "$manifest" ] || systemctl enable droverd
+  grep -svxFf "$work/files" "$manifest" | xargs -r rm -f
+  cp "$work/files" "$manifest"
+  [ -e "$config" ] || install -D -m 644 "${manifest%/*}/droverd.yml" "$config"
+  systemctl daemon-reload && systemctl restart droverd
+}
+
+remove_archive() {
+  systemctl disable --now drover-drain droverd.socket droverd && xargs rm -f <"$manifest" && rm "$manifest" &&
+    systemctl daemon-reload
+}
+
 # The image brings its own files for the host; see contrib/container.
 url_of_image() { echo "image/drover_$version-1_$(uname -m).tar"; }
 release_of() { tar -xOf "$1" ./release; } # VERSION MACHINE IMAGE
-prepare_image() { systemctl -q is-active docker || quietly "cannot start Docker Engine" systemctl enable --now docker; }
 remove_image() { "$home/container" remove; }
-pid_of_image() { if [ -n "$installed" ]; then "$home/container" pid; else echo 0; fi; }
 
 find_image() {
   has docker || fail "Docker is not installed; --container needs Docker Engine 20.10 or later"
   # A removed package counts too: purging it later would delete the container's state and settings.
-  [ ! -e /var/lib/dpkg/info/drover.list ] || [ -e "$home" ] ||
+  [ ! -e /var/lib/dpkg/info/drover.list ] && [ ! -e /usr/sbin/droverd ] || [ -e "$home" ] ||
     fail "drover is installed as a package on this host; omit --container, or run --uninstall and \"apt-get purge drover\" first"
-  installed=$(cut -d' ' -f1 "$home/release" 2>/dev/null || true) kept=$cache/installed.tar
+  installed=$(cut -d' ' -f1 "$home/release" 2>/dev/null || true) kept=$cache/installed.tar suffix=_$(uname -m).tar
 }
 
 read_image() {
@@ -270,12 +382,13 @@ install_image() {
       "$(cut -d' ' -f3 "$home.new/release")" -chC /usr/share/drover/host . >"$work/host.tar" &&
     tar -xf "$work/host.tar" -C "$home.new" && "$home.new/container" install
 }
-# END
 
 # droverd is suspended meanwhile, so that the database and its log are copied at one point in time.
 copy_state() {
   rm -rf "$backup" && mkdir -m 700 "$backup"
-  pid=$("pid_of_$kind")
+  pid=0
+  [ "$kind" = image ] || pid=$(systemctl show -p MainPID --value droverd)
+  [ ! -e "$home/container" ] || pid=$("$home/container" pid)
   [ "$pid" = 0 ] || kill -STOP "$pid"
   cp -p "$state"/drover.db* "$backup" && copied=1 || copied=
   [ "$pid" = 0 ] || kill -CONT "$pid"
@@ -327,7 +440,6 @@ start_droverd() {
   cluster swarm unlock <"$unlock_file" >/dev/null || fail "cannot unlock this node"
 }
 
-# BEGIN ports
 allow_in_ufw() {
   for port in 2377/tcp 7946,7948,7949/udp; do
     ufw allow proto "${port#*/}" from "$1" to any port "${port%/*}" &&
@@ -358,14 +470,11 @@ open_ports() {
   [ -n "$sources" ] || [ -z "$init$joins" ] || echo "$rules" | grep -qw 2377 ||
     say "warning: $firewall has no rule for the cluster's ports; to open them, run this again with --open-ports SUBNET"
 }
-# END
 
 enter_cluster() {
   [ "$(swarm_state)" != active ] || return 0
   if [ -n "$init" ]; then
-    changed "creating the cluster"
-    quietly "cannot create the cluster; choose this node's address with --advertise" \
-      cluster swarm init ${advertise:+--advertise-addr "$advertise"}
+    create_cluster
   elif [ -n "$joins" ]; then
     changed "joining the cluster through $seed"
     # `docker swarm join` would show the token in its arguments.
@@ -375,6 +484,42 @@ enter_cluster() {
   fi
 }
 
+# Only a new installation gets the web listener.
+plan_web() {
+  [ -z "$no_web$installed" ] && [ ! -e "$state/drover.db" ] && ! grep -qs ^web_listen: "$config" || return 0
+  case $nl$settings in *"${nl}web_listen="*) return ;; esac
+  ! is_listening 20FB ||
+    fail "another program listens on TCP port 8443; choose a port with --set web_listen=0.0.0.0:PORT, or pass --no-web"
+  case $advertise in *:*:*) settings="web_listen='[::]:8443'$nl$settings" ;; *) settings=web_listen=0.0.0.0:8443$nl$settings ;; esac
+}
+
+create_cluster() {
+  changed "creating the cluster"
+  # A host with several addresses cannot choose, so it gets the one that leads to other networks.
+  if [ -n "$advertise" ] || ! cluster swarm init >/dev/null 2>&1; then
+    [ -n "$advertise" ] || advertise=$(awk '$2 == "00000000" && $8 == "00000000" { print $1; exit }' /proc/net/route)
+    quietly "cannot create the cluster; choose this node's address with --advertise" \
+      cluster swarm init ${advertise:+--advertise-addr "$advertise"}
+  fi
+  say "other nodes reach this one at $(cluster info --format '{{.Swarm.NodeAddr}}'); \"docker drover node set-address\" changes that"
+  [ -z "$no_web" ] && grep -qE '^web_listen:.*:[0-9]' "$config" || return 0
+  retry 10 create_admin || fail "cannot create the first user: $(cat "$work/log"); run \"docker drover user create admin --admin\""
+}
+
+create_admin() { link=$(DOCKER_HOST=$socket drover user create admin --admin 2>"$work/log"); }
+
+# The link is also shown if a later step fails, because a second run does not create one.
+show_link() {
+  port=${link%%/drover/*} && port=${port#https://} && case $port in *:*[0-9]) port=${port##*:} ;; *) port=443 ;; esac
+  case ${firewall:-} in
+    ufw) say "ufw is on; to reach the web UI, run \"ufw allow $port/tcp\"" ;;
+    firewalld) say "firewalld is on; to reach the web UI, run \"firewall-cmd --add-port $port/tcp\", also with --permanent" ;;
+  esac
+  say "the web UI is at ${link%%/drover/*}; your browser does not know the cluster's CA, and will warn"
+  say "open this link to choose the password of the user admin; it works once, and \"docker drover user reset admin\" prints another:"
+  echo "$link"
+}
+
 add_labels() {
   before=$(cluster node inspect self --format '{{json .Spec.Labels}}') || fail "--label needs --init or --join"
   node=$(cluster info --format '{{.Swarm.NodeID}}')
@@ -382,6 +527,18 @@ add_labels() {
     quietly "cannot add the label $each" cluster node update --label-add "$each" "$node"
   done
   [ "$before" = "$(cluster node inspect self --format '{{json .Spec.Labels}}')" ] || changed "labeling the node"
+}
+
+remove() {
+  [ -n "$installed" ] || { say "drover is not installed" && return; }
+  [ "$(swarm_state)" != active ] ||
+    fail "this node is in a cluster; run \"docker drover node remove\" or \"docker swarm leave\" first"
+  [ -z "$dry_run" ] || return 0
+  changed "removing drover"
+  quietly "cannot remove drover" "remove_$kind"
+  rm -f "$kept"
+  [ -e "$compose" ] || rm -f "$compose" # a link to the one in the package
+  for each in root ${SUDO_USER:-}; do runuser -u "$each" -- docker context rm -f drover >/dev/null 2>&1 || true; done
 }
 
 # create_context USER: a user who has chosen another context since keeps it.
@@ -407,49 +564,48 @@ verify() {
   fail "the checks above fail; apply the remedies, and run this again"
 }
 
-remove() {
-  [ -n "$installed" ] || { say "drover is not installed" && return; }
-  [ "$(swarm_state)" != active ] ||
-    fail "this node is in a cluster; run \"docker drover node remove\" or \"docker swarm leave\" first"
-  [ -z "$dry_run" ] || return 0
-  changed "removing drover"
-  quietly "cannot remove the $kind" "remove_$kind"
-  rm -f "$kept"
-  for each in root ${SUDO_USER:-}; do runuser -u "$each" -- docker context rm -f drover >/dev/null 2>&1 || true; done
-}
-
 main() {
-  release_url=${DROVER_RELEASE_URL:-}
+  release_url=${DROVER_RELEASE_URL:-} release_key=${DROVER_RELEASE_KEY-} own_version=''
   socket=unix:///run/drover/docker.sock config=/etc/drover/droverd.yml state=/var/lib/drover
-  backup=$state/before-upgrade cache=/var/cache/drover home=/usr/local/lib/drover kind=package host=$(uname -n) nl='
+  manifest=/usr/local/share/drover/files compose=/usr/local/lib/docker/cli-plugins/docker-compose
+  backup=$state/before-upgrade cache=/var/cache/drover home=/usr/local/lib/drover host=$(uname -n) nl='
 '
   package='' sha256='' version='' init='' joins='' seed='' token_file='' unlock_file='' advertise='' labels=''
-  sources='' settings='' no_docker='' dry_run='' uninstall='' has_changed='' has_lists='' is_new=''
-  PATH=$PATH:/usr/sbin:/sbin:/usr/local/bin
+  sources='' settings='' no_docker='' no_web='' dry_run='' print_file='' uninstall='' has_changed='' has_lists=''
+  is_new='' kind='' manager='' repository='' uncarried='' link=''
+  PATH=$PATH:/usr/sbin:/sbin:/usr/local/sbin:/usr/local/bin
   unset DOCKER_HOST DOCKER_CONTEXT DOCKER_CONFIG
   parse "$@"
   work=$(mktemp -d) && file=$work/drover.deb
-  trap 'rm -rf "$work"' EXIT
+  trap 'rm -rf "$work"; [ -z "$link" ] || show_link' EXIT
   trap 'exit 1' HUP INT TERM
   check_host
   if [ -n "$uninstall" ]; then
     remove
     return
   fi
-  fetch_package
+  find_source
+  if [ -n "$print_file" ]; then echo "${package##*/}" && return; fi
+  [ -z "$package" ] || fetch_package
   check_cluster
   [ -z "$package" ] || check_package
+  [ -z "$init" ] || plan_web
   if [ -n "$dry_run" ]; then say "the preliminary checks pass" && return; fi
 
-  "prepare_$kind"
+  if [ "$kind" = image ]; then start_docker; else prepare_host; fi
   [ -z "$is_new" ] || install_drover
+  [ "$kind" = image ] || provide_compose
   write_settings
   start_droverd
-  ! has open_ports || open_ports
+  open_ports
   enter_cluster
   [ -z "$labels" ] || add_labels
   for user in root ${SUDO_USER:-}; do create_context "$user"; done
   verify
+  case $package:${release_url:+$own_version} in
+    :"${installed%-*}" | : | [!:]*) ;;
+    *) say "drover $installed stays installed; to change to $own_version, pass --version $own_version" ;;
+  esac
   if [ -n "$has_changed" ]; then say "ready (changed)"; else say "ready (unchanged)"; fi
 }
 

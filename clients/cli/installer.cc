@@ -1,35 +1,15 @@
 #include "clients/cli/installer.h"
 
 #include <algorithm>
-#include <sstream>
 
+#include "base/base64.h"
 #include "base/json.h"
 
-extern "C" const char droverInstaller[];
+// See contrib/cmake/installer.cmake.
+extern "C" const char droverInstaller[], droverInstallerGzip[];
+extern "C" const size_t droverInstallerGzipSize;
 
 namespace cli {
-namespace {
-
-// Providers limit user data, some to 16 KiB, so comments, indentation and the help are dropped,
-// and so are the lines between "# BEGIN NAME" and "# END" for each name in `unused`.
-std::string compactInstaller(const std::string& margin, const Words& unused) {
-  std::istringstream lines(droverInstaller);
-  std::string text;
-  bool isHelp = false, isUnused = false;
-  for (std::string line; std::getline(lines, line);) {
-    line.erase(0, line.find_first_not_of(' '));
-    isHelp = isHelp && line != "END";
-    isUnused = isUnused ? line != "# END" : std::ranges::any_of(unused, [&line](const auto& each) {
-      return line == "# BEGIN " + each;
-    });
-    if (!isHelp && !isUnused && !line.empty() && !line.starts_with('#'))
-      text.append(margin).append(line).append("\n");
-    isHelp = isHelp || line == "cat <<'END'";
-  }
-  return text;
-}
-
-}  // namespace
 
 std::string_view installerScript() {
   return droverInstaller;
@@ -67,18 +47,16 @@ std::string joinScript(const Words& arguments, const std::string& token) {
          shellQuoted(token) +
          " >\"$directory/token\"\n"
          "cat >\"$directory/install.sh\" <<'END_OF_INSTALLER'\n" +
-         compactInstaller("", {}) +
+         droverInstaller +
          "END_OF_INSTALLER\nsh \"$directory/install.sh\" --token-file \"$directory/token\" " +
          shellCommand(arguments) + " </dev/null\n";
 }
 
-// A JSON list is also YAML, and cloud-init quotes each of its elements for the shell.
+// Providers limit user data, some to 16 KiB, so the installer is compressed. A JSON list is also
+// YAML, and cloud-init quotes each of its elements for the shell.
 std::string joinUserData(Words arguments, const std::string& token) {
   arguments.insert(arguments.begin(),
                    {"sh", "/run/drover-install.sh", "--token-file", "/run/drover-token"});
-  const bool isContainer = std::ranges::count(arguments, "--container") > 0;
-  Words unused{isContainer ? "package" : "image"};
-  if (std::ranges::count(arguments, "--open-ports") == 0) unused.emplace_back("ports");
   base::JsonWriter command;
   command.list();
   for (const std::string& each : arguments) command.value(std::string_view(each));
@@ -86,7 +64,8 @@ std::string joinUserData(Words arguments, const std::string& token) {
          "\n- [rm, /run/drover-token]\n"
          "write_files:\n- path: /run/drover-token\n  permissions: '0600'\n  content: " +
          base::JsonWriter().value(std::string_view(token)).text() +
-         "\n- path: /run/drover-install.sh\n  content: |\n" + compactInstaller("   ", unused);
+         "\n- path: /run/drover-install.sh\n  encoding: gz+b64\n  content: " +
+         base::toBase64({droverInstallerGzip, droverInstallerGzipSize}) + "\n";
 }
 
 }  // namespace cli

@@ -50,6 +50,7 @@ int initNode(Context& context) {
   SshHost host(context.operands[0]);
   Words arguments = argumentsFor(context, host);
   arguments.emplace_back("--init");
+  if (context.has("no-web")) arguments.emplace_back("--no-web");
   // A host with several interfaces cannot choose by itself, but this address is known to work.
   const bool isLoopback = host.address().starts_with("127.") || host.address() == "::1";
   if (!context.has("advertise") && !host.address().empty() && !isLoopback)
@@ -202,7 +203,8 @@ Commands nodeCommands() {
   return {{"node init", "HOST",
            "Install drover on [USER@]HOST over ssh, create a cluster there, and create a Docker "
            "context for it",
-           installOptions({{"--name", "NAME", "Name of the Docker context (default drover)"}}),
+           installOptions({{"--name", "NAME", "Name of the Docker context (default drover)"},
+                           {"--no-web", "", "Leave the web listener off, and create no user"}}),
            initNode},
           {"node add", "HOST...",
            "Install drover on each [USER@]HOST over ssh, and join it to the cluster",

@@ -48,8 +48,7 @@ std::vector<NodeEntry> upgradeOrder(Context& context) {
 int upgradeNodes(Context& context) {
   if (!context.has("package") && !context.has("version"))
     throw UsageError("--package or --version is required");
-  Package package = packageOf(context);
-  if (context.has("container")) package.arguments.emplace_back("--container");
+  const Package package = packageOf(context);
   const std::vector<NodeEntry> order = upgradeOrder(context);
   std::map<std::string, std::string> secrets;
   const std::string unlockKey = textOf(context.client.get("/swarm/unlockkey"), "UnlockKey");

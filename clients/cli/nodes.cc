@@ -1,6 +1,7 @@
 #include "clients/cli/nodes.h"
 
 #include <algorithm>
+#include <filesystem>
 
 #include "base/digest.h"
 
@@ -61,8 +62,11 @@ Package packageOf(const Context& context) {
   std::string checksum = context.value("sha256");
   Package package;
   if (context.has("version")) package.arguments = {"--version", context.value("version")};
+  if (context.has("container")) package.arguments.emplace_back("--container");
   if (named.starts_with("http://") || named.starts_with("https://")) {
     package.arguments.insert(package.arguments.end(), {"--package", named});
+  } else if (std::filesystem::is_directory(named)) {
+    package.path = named;
   } else if (!named.empty()) {
     package.path = named;
     // Without a published checksum, the file's own still shows that the upload is complete.

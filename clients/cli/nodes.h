@@ -24,15 +24,16 @@ std::vector<NodeEntry> listNodes(Client& client, const std::string& user = {});
 // By name or ID. Throws if there is none.
 NodeEntry nodeNamed(const std::vector<NodeEntry>& nodes, const std::string& name);
 
-inline constexpr Option packageOption{"--package", "FILE|URL",
-                                      "The Debian package of drover, or its image"};
+inline constexpr Option packageOption{"--package", "PATH|URL",
+                                      "A package, archive or image of drover, or the directory of "
+                                      "a release, which has one for each host"};
 inline constexpr Option containerOption{"--container", "",
                                         "Run droverd as a container; --package names its image"};
 inline constexpr Option checksumOption{
     "--sha256", "HEX", "Its checksum (default: the one in FILE.sha256 or URL.sha256)"};
 inline constexpr Option versionOption{
     "--version", "VERSION",
-    "Download this version instead, if the build names a download location"};
+    "Download this version instead (default for a new host: the plugin's own)"};
 inline constexpr Option sshUserOption{
     "--user", "USER", "The ssh user for nodes that were not installed with this command"};
 // Returns the options above and those that installerArguments() reads, followed by `more`.

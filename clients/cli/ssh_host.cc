@@ -2,6 +2,7 @@
 
 #include <fcntl.h>
 
+#include <filesystem>
 #include <sstream>
 #include <system_error>
 
@@ -89,6 +90,12 @@ std::string SshHost::store(const std::string& name, int content) {
   return path;
 }
 
+std::string SshHost::storeFile(const std::string& name, const std::string& path) {
+  const base::Fd file(::open(path.c_str(), O_RDONLY | O_CLOEXEC));
+  if (!file) throw std::system_error(errno, std::generic_category(), "cannot read " + path);
+  return store(name, file.get());
+}
+
 void SshHost::upload(const Package& package) {
   resultOf(run("echo " + std::string(resultMark) + " $(mktemp -d /tmp/drover-XXXXXX)",
                MemoryFile().fd())) >>
@@ -98,9 +105,23 @@ void SshHost::upload(const Package& package) {
   store("install.sh", MemoryFile(installerScript()).fd());
   packageArguments_ = package.arguments;
   if (package.path.empty()) return;
-  const base::Fd file(::open(package.path.c_str(), O_RDONLY | O_CLOEXEC));
-  if (!file) throw std::system_error(errno, std::generic_category(), "cannot read " + package.path);
-  packageArguments_.insert(packageArguments_.end(), {"--package", store("drover.deb", file.get())});
+  if (std::filesystem::is_directory(package.path)) return uploadFromRelease(package.path);
+  packageArguments_.insert(packageArguments_.end(),
+                           {"--package", storeFile("drover.deb", package.path)});
+}
+
+// Only the installer knows which of the release's files suits its host.
+void SshHost::uploadFromRelease(const std::string& release) {
+  storeFile("SHA256SUMS", release + "/SHA256SUMS");
+  if (std::filesystem::exists(release + "/SHA256SUMS.sig"))
+    storeFile("SHA256SUMS.sig", release + "/SHA256SUMS.sig");
+  packageArguments_.insert(packageArguments_.end(), {"--package", directory_});
+  Words command{"sh", directory_ + "/install.sh", "--print-file"};
+  command.insert(command.end(), packageArguments_.begin(), packageArguments_.end());
+  const std::string output = runAsRoot(command), name = output.substr(output.rfind('\n') + 1);
+  if (!name.starts_with("drover") || name.find('/') != name.npos)
+    throw std::runtime_error(destination_ + " did not name a file of the release");
+  storeFile(name, release + "/" + name);
 }
 
 void SshHost::install(Words arguments, const std::map<std::string, std::string>& secrets) {

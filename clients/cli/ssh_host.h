@@ -10,9 +10,9 @@
 
 namespace cli {
 
-// A package as the user named it: a local file, a URL, or a version.
+// A package as the user named it: a local file, the directory of a release, a URL, or a version.
 struct Package {
-  std::string path;  // of a file to upload; empty if the host downloads the package
+  std::string path;  // to upload from; empty if the host downloads the package
   Words arguments;   // for the installer
 };
 
@@ -42,6 +42,8 @@ class SshHost {
   Words ssh(const std::string& script) const;
   std::string run(const std::string& script, int input);
   std::string store(const std::string& name, int content);
+  std::string storeFile(const std::string& name, const std::string& path);
+  void uploadFromRelease(const std::string& release);
 
   std::string destination_, hostname_, address_;
   std::string sudo_;       // the start of a command line; empty for root

@@ -71,7 +71,7 @@ class Servers:
         output_of(["dpkg", "--extract", package, self.directory / "package"])
         plugins = self.directory / "docker/cli-plugins"
         plugins.mkdir(parents=True)
-        (plugins / "docker-drover").symlink_to(self.directory / "package/usr/sbin/droverd")
+        (plugins / "docker-drover").symlink_to(self.directory / "package/usr/libexec/docker/cli-plugins/docker-drover")
 
     def control(self, *words, **options):
         return output_of([SERVERS, *words], env=self.env, **options)
@@ -105,7 +105,8 @@ class Servers:
         assert len(user_data.encode()) <= 16 * 1024  # EC2's limit
         data = yaml.safe_load(user_data)
         for file in data["write_files"]:
-            self.shell(number, f"cat >{file['path']}", input=file["content"])
+            decode = {None: "cat", "gz+b64": "base64 -d | gunzip"}[file.get("encoding")]
+            self.shell(number, f"{decode} >{file['path']}", input=file["content"])
         for command in data["runcmd"]:
             self.control("exec", str(number), *command)
 

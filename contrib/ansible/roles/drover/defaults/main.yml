@@ -15,5 +15,7 @@ drover_labels: {}
 # Keys of /etc/drover/droverd.yml.
 drover_settings: {}
 drover_install_docker: true
+# Turn on the web UI of a new cluster. "docker drover user reset admin" then prints a sign-in link.
+drover_web: false
 # The unlock key, if the cluster uses autolock.
 drover_unlock_key: ""

@@ -21,7 +21,7 @@
     - name: Install the first node
       ansible.builtin.include_tasks: install.yml
       vars:
-        drover_cluster_arguments: [--init]
+        drover_cluster_arguments: "{{ ['--init'] if drover_web | bool else ['--init', '--no-web'] }}"
         drover_token: ""
       when: inventory_hostname == drover_first_host
 
