@@ -16,10 +16,11 @@ from typing import Any
 from urllib.parse import quote
 
 OLDEST_GLIBC = (2, 34)
-GLIBC_LIBRARY = re.compile(r"(ld-linux.*|lib(c|dl|m|pthread|resolv|rt|util))\.so\.\d")
-# droverd's programs, with the way from each to the libraries.
+# glibc, and libcrypt, which only HAProxy needs and which in Debian 12 requires a later glibc.
+HOST_LIBRARY = re.compile(r"(ld-linux.*|lib(c|crypt|dl|m|pthread|resolv|rt|util))\.so\.\d")
+# The programs that use the carried libraries, with the way to them.
 DYNAMIC_PROGRAMS = {"usr/sbin/droverd": "$ORIGIN/../libexec/drover/lib",
-                    "usr/libexec/drover/drover-signin": "$ORIGIN/lib"}
+                    "usr/libexec/drover/drover-signin": "$ORIGIN/lib", "usr/libexec/drover/haproxy": "$ORIGIN/lib"}
 CARRIED_PROGRAMS = {"restic": "usr/bin/restic", "wireguard-go": "usr/bin/wireguard-go",
                     "docker-compose": "usr/libexec/docker/cli-plugins/docker-compose"}
 # These are compiled into droverd's helpers and the plugin.
@@ -90,7 +91,7 @@ class Bundle:
         directories = [runtime / "lib", *(sysroot.path / each / f"{machine}-linux-gnu" for each in ("usr/lib", "lib"))]
         for name in output_of("patchelf", "--print-needed", file).split():
             copy = self.private / "lib" / name
-            if GLIBC_LIBRARY.fullmatch(name) or copy.exists():
+            if HOST_LIBRARY.fullmatch(name) or copy.exists():
                 continue
             source = next((each / name for each in directories if (each / name).exists()), None)
             if source is None:
@@ -139,6 +140,8 @@ def main() -> None:
     given = parser.parse_args()
 
     bundle, sysroot = Bundle(given.tree), Root(given.sysroot)
+    shutil.copy(given.sysroot / "usr/sbin/haproxy", bundle.private)
+    bundle.credit(sysroot, "haproxy")
     for program, way in DYNAMIC_PROGRAMS.items():
         bundle.add_libraries(given.tree / program, sysroot, given.runtime, given.machine)
         # Unlike RUNPATH, RPATH also applies to the libraries that other libraries need.

@@ -22,6 +22,7 @@
 #include "base/digest.h"
 #include "base/fd.h"
 #include "base/private_file.h"
+#include "base/program_version.h"
 #include "ingress/haproxy/guard_script.h"
 #include "ingress/haproxy/haproxy_socket.h"
 #include "ingress/haproxy/old_workers.h"
@@ -102,6 +103,17 @@ std::set<uint16_t> leaveTaken(BalancePlan& plan, const std::set<uint16_t>& ours)
   for (Route& route : plan.routes) std::erase_if(route.entries, isTaken);
   std::erase_if(plan.opened, isTaken);
   return taken;
+}
+
+// The configuration needs HAProxy 2.6, and Ubuntu 22.04 and early releases of RHEL 9 have 2.4. A
+// later one of the host is preferred, because it gets the distribution's updates.
+const char* haproxyProgram() {
+  for (const char* carried : {"/usr/libexec/drover/haproxy", "/usr/local/libexec/drover/haproxy"}) {
+    if (::access(carried, X_OK) == 0 &&
+        base::programVersion({"haproxy", "-v"}) < std::array{2, 6, 0})
+      return carried;
+  }
+  return "haproxy";
 }
 
 unsigned workerThreads() {
@@ -197,7 +209,7 @@ HaproxyConfig soundConfig(HaproxyOrder& order, const Layout& before,
     writeTables(files, done.tables);
     HaproxyConfig config = haproxyConfig(plan, done.layout, done.slots, settings);
     base::writePrivateFile(files.candidate, config.text);
-    base::CommandResult checked = base::runCommand({"haproxy", "-c", "-f", files.candidate});
+    base::CommandResult checked = base::runCommand({haproxyProgram(), "-c", "-f", files.candidate});
     if (checked.status == 0) return config;
     std::string why = firstAlert(checked.err + checked.out);
     std::optional<size_t> line = lineIn(why, files.candidate);
@@ -223,7 +235,7 @@ bool takesOver(const Files& files, const std::string& structure, Clock::time_poi
 }
 
 void start(const Files& files, const std::string& structure) {
-  base::runOrThrow({"haproxy", "-D", "-W", "-S", files.master, "-f", files.config});
+  base::runOrThrow({haproxyProgram(), "-D", "-W", "-S", files.master, "-f", files.config});
   if (!takesOver(files, structure, Clock::now() + reloadsWithin))
     throw std::runtime_error("HAProxy failed to start");
 }
