@@ -10,6 +10,7 @@
 #include "base/api_error.h"
 #include "base/base64.h"
 #include "base/offload.h"
+#include "base/program_version.h"
 #include "base/sandbox.h"
 #include "base/size.h"
 #include "base/text.h"
@@ -190,6 +191,13 @@ class GitSession {
 
   std::string pinnedHttp(const std::string& address) const {
     if (address.empty()) return {};
+    // An earlier Git ignores the address, and would resolve the name again after it was checked.
+    static const bool canPin =
+        base::programVersion({gitProgram, "--version"}) >= std::array{2, 37, 0};
+    if (!canPin)
+      throw base::ApiError(501,
+                           "a member's HTTP repository needs Git 2.37 or later on the nodes; "
+                           "upgrade Git, or use an SSH URL");
     return "followRedirects=false\ncurloptResolve=*:" + gitHostOf(remote_.url).port + ":" +
            (address.find(':') == address.npos ? address : "[" + address + "]") + "\n";
   }
