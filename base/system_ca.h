@@ -7,11 +7,12 @@
 
 namespace base {
 
-// Returns the PEM file of Debian and Ubuntu, Red Hat, SUSE or macOS. Without any, it is the first.
+// Returns the PEM file of Debian and Ubuntu, Red Hat and Fedora, SUSE or macOS. Without any, it is
+// the first.
 inline const char* systemCaFile() {
   constexpr const char* files[] = {"/etc/ssl/certs/ca-certificates.crt",
-                                   "/etc/pki/tls/certs/ca-bundle.crt", "/etc/ssl/ca-bundle.pem",
-                                   "/etc/ssl/cert.pem"};
+                                   "/etc/pki/ca-trust/extracted/pem/tls-ca-bundle.pem",
+                                   "/etc/ssl/ca-bundle.pem", "/etc/ssl/cert.pem"};
   for (const char* each : files) {
     if (::access(each, R_OK) == 0) return each;
   }

@@ -13,6 +13,7 @@
 
 #include "base/command.h"
 #include "base/digest.h"
+#include "base/system_ca.h"
 #include "docker/internal_objects.h"
 
 // See contrib/cmake/volume_program.cmake.
@@ -109,10 +110,8 @@ ImageFiles findImageFiles(const std::string& restic) {
         base::runCommand({each, "--version"}).out.find("GNU tar") != std::string::npos)
       addProgram(files, tarPath, each);
   }
-  for (const char* each :
-       {"/etc/pki/tls/certs/ca-bundle.crt", "/etc/ssl/certs/ca-certificates.crt"}) {
-    if (std::filesystem::exists(each)) files.paths["/etc/ssl/certs/ca-certificates.crt"] = each;
-  }
+  if (const char* authorities = base::systemCaFile(); std::filesystem::exists(authorities))
+    files.paths["/etc/ssl/certs/ca-certificates.crt"] = authorities;
   std::ostringstream versions;
   versions << base::sha256(volumeProgram());
   for (const auto& [name, path] : files.paths) {
