@@ -1,5 +1,7 @@
 """What the shipped providers share: the protocol of docs/reference/providers.md, secrets and record sets."""
 
+from __future__ import annotations  # RHEL 9 has Python 3.9
+
 import contextlib
 import importlib
 import json
