@@ -10,7 +10,7 @@ usage: sudo sh install.sh [OPTION]...
 --version VERSION       download this version (default: this script's, unless drover is installed)
 --package PATH|URL      install this .deb, .rpm or .tar.gz instead; or the one that suits this host
                         from the directory of a release, whose URL ends with a slash
---sha256 HEX            the file's checksum (default: the one in FILE.sha256 or URL.sha256)
+--sha256 HEX            the file's checksum (default: from SHA256SUMS beside it, or from FILE.sha256)
 --container             run droverd as a container; --package names its image
 --init                  create a cluster; a new installation also prints a sign-in link for the web UI
 --no-web                with --init, leave the web listener off and create no user
@@ -38,6 +38,8 @@ cluster() { docker -H "$socket" "$@"; }
 engine() { docker -H unix:///var/run/docker.sock "$@"; }
 start_docker() { systemctl -q is-active docker || quietly "cannot start Docker Engine" systemctl enable --now docker; }
 is_listening() { grep -qsE "^ *[0-9]+: [0-9A-F]+:$1 [0:]+ 0A" /proc/net/tcp /proc/net/tcp6; } # a TCP port, in hexadecimal
+# A removed .deb counts too: purging it later would delete the state and settings of another kind.
+has_package() { [ -e /var/lib/dpkg/info/drover.list ] || [ -e /usr/sbin/droverd ]; }
 swarm_state() { cluster info --format '{{.Swarm.LocalNodeState}}' 2>/dev/null || true; }
 
 # quietly ERROR COMMAND...: shows the command's output only if it fails.
@@ -110,7 +112,7 @@ check_host() {
   [ ! -e "$manifest" ] || [ "$kind" != image ] || fail "drover is installed from an archive on this host; omit --container, or run --uninstall first"
   [ ! -e "$manifest" ] || kind=archive
   [ -n "${kind:=$manager}" ] ||
-    fail "there is no package for this distribution (${system%% *}); pass the .tar.gz with --package, or use --container"
+    fail "there is no package for this distribution (${system%% *}); pass the path or URL of the release's .tar.gz with --package, or use --container"
   "find_$kind"
   case $(engine info --format '{{.Swarm.LocalNodeState}}' 2>/dev/null) in
     '' | inactive) ;;
@@ -128,16 +130,20 @@ get() {
   esac
 }
 
+# verify_sums DIRECTORY: checks that $work/sums, which came from there, is the release's.
+verify_sums() {
+  [ -n "$release_key" ] || return 0
+  has openssl || fail "openssl is not installed; it verifies the release's signature"
+  get "$1/SHA256SUMS.sig" "$work/signature"
+  echo "$release_key" | base64 -d >"$work/key" || fail "DROVER_RELEASE_KEY is not in base64"
+  openssl dgst -sha256 -keyform DER -verify "$work/key" -signature "$work/signature" "$work/sums" >/dev/null 2>&1 ||
+    fail "the signature of the release is invalid; do not install it"
+}
+
 # Replaces the directory in $package with its file for this host, and sets $sha256.
 choose_file() {
   get "${package%/}/SHA256SUMS" "$work/sums"
-  if [ -n "$release_key" ]; then
-    has openssl || fail "openssl is not installed; it verifies the release's signature"
-    get "${package%/}/SHA256SUMS.sig" "$work/signature"
-    echo "$release_key" | base64 -d >"$work/key" || fail "DROVER_RELEASE_KEY is not in base64"
-    openssl dgst -sha256 -keyform DER -verify "$work/key" -signature "$work/signature" "$work/sums" >/dev/null 2>&1 ||
-      fail "the signature of the release is invalid; do not install it"
-  fi
+  verify_sums "${package%/}"
   line=$(grep -Em1 "^[0-9a-f]{64}  drover[_-][0-9][^/ ]*$suffix\$" "$work/sums") ||
     fail "the release has no $kind for $(uname -m)"
   package=${package%/}/${line##* } sha256=${sha256:-${line%% *}}
@@ -157,9 +163,12 @@ find_source() {
 fetch_package() {
   get "$package" "$file"
   [ -z "$sha256" ] || return 0
-  case $package in http://* | https://*) ;; *) [ -e "$package.sha256" ] || return 0 ;; esac
+  if (get "$(dirname "$package")/SHA256SUMS" "$work/sums") 2>/dev/null; then
+    sha256=$(NAME=${package##*/} awk '$2 == ENVIRON["NAME"] { print $1 }' "$work/sums")
+    [ -z "$sha256" ] || { verify_sums "$(dirname "$package")" && return; }
+  fi
   ! (get "$package.sha256" "$work/sums") 2>/dev/null || sha256=$(cut -d' ' -f1 <"$work/sums")
-  [ -n "$sha256" ] || fail "the package has no checksum; pass it with --sha256"
+  case $sha256:$package in :http://* | :https://*) fail "the package has no checksum; pass it with --sha256, or end a directory's URL with a slash" ;; esac
 }
 
 check_package() {
@@ -214,11 +223,17 @@ has_deb() { [ -n "$(version_of "$1")" ]; }
 has_rpm() { rpm -q --whatprovides "$1" >/dev/null; }
 add_deb() { update_lists && apt_get install --no-install-recommends "$@"; }
 add_rpm() { dnf -qy --setopt=install_weak_deps=False install "$@"; }
-update_lists() { [ -n "$has_lists" ] || apt_get update && has_lists=1; }
+
+# A server that has just booted updates them itself, and apt does not wait for that lock.
+update_lists() {
+  [ -n "$has_lists" ] || { retry 300 updates_or_fails && cat "$work/lists" && [ -n "$has_lists" ]; }
+}
+updates_or_fails() { { LC_ALL=C apt_get update >"$work/lists" 2>&1 && has_lists=1; } || ! grep -q 'Could not get lock' "$work/lists"; }
 
 check_programs() {
   getconf GNU_LIBC_VERSION 2>/dev/null | awk -F'[ .]' '{ is_new = $2 * 1000 + $3 >= 2034 } END { exit !is_new }' ||
     fail "drover needs glibc 2.34 or later, as in Debian 12, Ubuntu 22.04 and RHEL 9; upgrade this host, or use --container"
+  has dockerd || [ ! -e /snap/bin/docker ] || fail "Docker is installed as a snap, which drover does not support; remove it first"
   case ${system%% *} in rhel | fedora) repository=${system%% *} ;; rocky | almalinux | centos) repository=centos ;; esac
   if [ -n "$no_docker" ]; then
     has docker || fail "Docker is not installed; install it, or omit --no-docker"
@@ -249,7 +264,7 @@ prepare_host() {
   fi
   [ -n "$is_new" ] && [ -n "$manager" ] || return 0
   names='python3-yaml git openssh-client'
-  [ "$manager" = deb ] || names='python3-pyyaml git-core openssh-clients tar'
+  [ "$manager" = deb ] || names='python3-pyyaml git-core openssh-clients tar libxcrypt-compat'
   [ "$manager" = rpm ] || names="$names dehydrated"
   set --
   for each in nftables wireguard-tools haproxy curl $names $uncarried; do "has_$manager" "$each" || set -- "$@" "$each"; done
@@ -327,7 +342,7 @@ read_rpm() {
 # The archive is unpacked into /usr/local, and $manifest lists its files.
 find_archive() {
   check_programs
-  [ ! -e /usr/sbin/droverd ] || fail "drover is installed as a package on this host; pass a package, or run --uninstall first"
+  ! has_package || fail "drover is installed as a package on this host; pass a package, or $remove_it"
   [ -n "$manager" ] || for each in nft wg; do has $each || fail "$each is not installed; install nftables and wireguard-tools"; done
   installed=$(cut -d' ' -f1 "${manifest%/*}/release" 2>/dev/null || true) kept=$cache/installed.tar.gz
   suffix=_linux_$(uname -m | sed s/x86_64/amd64/\;s/aarch64/arm64/).tar.gz
@@ -342,10 +357,10 @@ read_archive() {
 
 install_archive() {
   tar -tzf "$1" | sed -n 's,^[^/]*/,/usr/local/,; /[^/]$/p' >"$work/files" &&
-    (umask 022 && tar -xzf "$1" -C /usr/local --strip-components 1 --no-overwrite-dir --keep-directory-symlink) || return
-  [ -e "$manifest" ] || systemctl enable droverd
+    tar -xzf "$1" -C /usr/local --strip-components 1 --no-overwrite-dir --keep-directory-symlink || return
   grep -svxFf "$work/files" "$manifest" | xargs -r rm -f
   cp "$work/files" "$manifest"
+  [ -n "$installed" ] || systemctl enable droverd || return
   [ -e "$config" ] || install -D -m 644 "${manifest%/*}/droverd.yml" "$config"
   systemctl daemon-reload && systemctl restart droverd
 }
@@ -362,9 +377,7 @@ remove_image() { "$home/container" remove; }
 
 find_image() {
   has docker || fail "Docker is not installed; --container needs Docker Engine 20.10 or later"
-  # A removed package counts too: purging it later would delete the container's state and settings.
-  [ ! -e /var/lib/dpkg/info/drover.list ] && [ ! -e /usr/sbin/droverd ] || [ -e "$home" ] ||
-    fail "drover is installed as a package on this host; omit --container, or run --uninstall and \"apt-get purge drover\" first"
+  ! has_package || [ -e "$home" ] || fail "drover is installed as a package on this host; omit --container, or $remove_it"
   installed=$(cut -d' ' -f1 "$home/release" 2>/dev/null || true) kept=$cache/installed.tar suffix=_$(uname -m).tar
 }
 
@@ -428,8 +441,14 @@ write_settings() {
   ! cmp -s "$config" "$work/config" || return 0
   quietly "the settings are invalid, and were not written" droverd --config "$work/config" --check-config
   changed "writing $config"
+  cp "$config" "$work/previous"
   cat "$work/config" >"$config"
-  systemctl restart droverd
+  ! systemctl restart droverd 2>/dev/null || return 0
+  journalctl -q -u droverd -n 10 -o cat >&2
+  cat "$work/previous" >"$config"
+  systemctl reset-failed droverd
+  systemctl restart droverd || true
+  fail "droverd does not start with these settings; the earlier ones were restored"
 }
 
 start_droverd() {
@@ -484,13 +503,18 @@ enter_cluster() {
   fi
 }
 
-# Only a new installation gets the web listener.
+# Only a new installation gets the web listener. It remains new until it has a cluster, because a first run can fail.
 plan_web() {
-  [ -z "$no_web$installed" ] && [ ! -e "$state/drover.db" ] && ! grep -qs ^web_listen: "$config" || return 0
-  case $nl$settings in *"${nl}web_listen="*) return ;; esac
-  ! is_listening 20FB ||
-    fail "another program listens on TCP port 8443; choose a port with --set web_listen=0.0.0.0:PORT, or pass --no-web"
-  case $advertise in *:*:*) settings="web_listen='[::]:8443'$nl$settings" ;; *) settings=web_listen=0.0.0.0:8443$nl$settings ;; esac
+  [ -z "$no_web" ] && ! grep -qs ^web_listen: "$config" || return 0
+  [ -e "$unfinished" ] || { [ -z "$installed" ] && [ ! -e "$state/drover.db" ]; } || return 0
+  case $nl$settings in
+    *"${nl}web_listen="*) ;;
+    *) case $advertise in *:*:*) web="'[::]:8443'" ;; *) web=0.0.0.0:8443 ;; esac && settings=web_listen=$web$nl$settings ;;
+  esac
+  port=$(printf %s "$settings" | sed -n 's/^web_listen=.*:0*\([0-9]\{1,5\}\)[^0-9]*$/\1/p' | tail -n 1)
+  ! is_listening "$(printf %04X "${port:-0}")" ||
+    fail "another program listens on TCP port $port; choose a port with --set web_listen=0.0.0.0:PORT, or pass --no-web"
+  [ -n "$dry_run" ] || install -D /dev/null "$unfinished"
 }
 
 create_cluster() {
@@ -573,6 +597,8 @@ main() {
   package='' sha256='' version='' init='' joins='' seed='' token_file='' unlock_file='' advertise='' labels=''
   sources='' settings='' no_docker='' no_web='' dry_run='' print_file='' uninstall='' has_changed='' has_lists=''
   is_new='' kind='' manager='' repository='' uncarried='' link=''
+  remove_it='run --uninstall and, with apt, "apt-get purge drover" first' unfinished=$cache/web-ui-pending
+  umask 022
   PATH=$PATH:/usr/sbin:/sbin:/usr/local/sbin:/usr/local/bin
   unset DOCKER_HOST DOCKER_CONTEXT DOCKER_CONFIG
   parse "$@"
@@ -599,6 +625,7 @@ main() {
   start_droverd
   open_ports
   enter_cluster
+  rm -f "$unfinished"
   [ -z "$labels" ] || add_labels
   for user in root ${SUDO_USER:-}; do create_context "$user"; done
   verify

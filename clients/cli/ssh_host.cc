@@ -130,7 +130,9 @@ void SshHost::install(Words arguments, const std::map<std::string, std::string>&
   arguments.insert(arguments.begin(), packageArguments_.begin(), packageArguments_.end());
   arguments.insert(arguments.begin(), {"sh", directory_ + "/install.sh"});
   const MemoryFile nothing;
-  if (Process(ssh(sudo_ + shellCommand(arguments)), {nothing.fd(), STDERR_FILENO, STDERR_FILENO})
+  // With one stream, the lines arrive in their order.
+  if (Process(ssh(sudo_ + shellCommand(arguments) + " 2>&1"),
+              {nothing.fd(), STDERR_FILENO, STDERR_FILENO})
           .wait() != 0)
     throw std::runtime_error("the installer failed on " + destination_ +
                              "; correct the cause, and run the command again");
