@@ -56,12 +56,13 @@ jobs:
           curl -fsSk --compressed "${link%invitation*}" | grep -q '<script'
       - name: Use the cluster
         run: |
-          docker volume create --label io.drover.snapshot=@daily data
+          docker volume create --label io.drover.snapshot.schedule=1h data
           docker run --rm -v data:/data busybox touch /data/file
           docker drover volume snapshot data
-          echo 'services: {web: {image: nginx, ports: ["8080:80"]}}' >compose.yaml
+          echo 'services: {web: {image: nginx, ports: ["8080:80"], labels: {io.drover.lb.web.host: web.test}}}' >compose.yaml
           docker drover stack deploy site
           curl -fsS --retry 5 --retry-all-errors http://localhost:8080
+          curl -fsS --retry 5 --retry-all-errors -H 'Host: web.test' http://localhost
           docker drover doctor
 
   macos:

@@ -11,7 +11,8 @@ from servers import ROOT, Servers, build_package, output_of
 
 ONE_LINE = re.search(r"^curl .*install\.sh.*$", (ROOT / "README.md").read_text(), re.M)[0]
 DEB, RPM, ARCHIVE = "drover_0.1.0-1_amd64.deb", "drover-0.1.0-1.x86_64.rpm", "drover_0.1.0_linux_amd64.tar.gz"
-STACK = "services: {web: {image: busybox, init: true, command: sleep 1d}}"
+STACK = """services: {web: {image: busybox, init: true, command: httpd -f -h /etc,
+                       labels: {io.drover.lb.web.host: web.test, io.drover.lb.web.port: 80}}}"""
 # A stand-in for dnf, which records its arguments. The programs come from Debian's packages.
 DNF = '#!/bin/sh\necho "$@" >>/root/dnf-calls\n'
 
@@ -22,7 +23,7 @@ def release():
 
 
 def one_line(servers, number, more=""):
-    return servers.attempt("ssh", f"admin@server-{number}", f"RELEASES={URL}; {ONE_LINE} {more}")
+    return servers.attempt("ssh", f"admin@server-{number}", f"umask 077; RELEASES={URL}; {ONE_LINE} {more}")
 
 
 def installer(servers, number, options):
@@ -38,18 +39,20 @@ def use_the_cluster(servers, number):
     """Runs what needs each of the programs that the release carries."""
     servers.load_busybox(number)
     assert servers.shell(number, "docker run --rm busybox echo hi") == "hi"
-    servers.shell(number, "docker volume create --label io.drover.snapshot=@daily data; "
+    servers.shell(number, "docker volume create --label io.drover.snapshot.schedule=1h data; "
                           "docker run --rm -v data:/data busybox touch /data/file")
-    snapshot = servers.shell(number, "docker drover volume snapshot data").split()[-1]
-    assert snapshot[:8] in servers.shell(number, "docker drover volume snapshots data")
+    servers.shell(number, "docker drover volume snapshot data --name first")
+    assert "first" in servers.shell(number, "docker drover volume snapshots data")
     servers.shell(number, f"mkdir /root/site; cd /root/site; echo '{STACK}' >compose.yaml; "
-                          "docker drover stack deploy site; docker compose config")
+                          "docker drover stack deploy --resolve-image never site; docker compose config")
     assert servers.shell(number, "docker service ls --format {{.Replicas}}") == "1/1"
+    assert "root" in servers.shell(number, "curl -fsS --retry 9 --retry-all-errors -HHost:web.test 127.0.0.1/passwd")
 
 
 @pytest.mark.parametrize("debian", ["bookworm", "trixie", "forky"])
 def test_one_line_leads_to_a_working_cluster_and_ui(release, debian, tmp_path):
     with Servers("release", 1, tmp_path, debian) as servers, served(servers, release.parent):
+        assert "settings are invalid" in one_line(servers, 1, "--set acme_servr=letsencrypt").stderr
         link = succeeds(one_line(servers, 1)).stdout.strip()
         origin = re.fullmatch(r"(https://[\d.]+:8443)/drover/ui/invitation#token=\w+&ca=\w+", link)[1]
         curl = "docker swarm ca >/root/ca.pem; curl -sS --compressed --cacert /root/ca.pem"
@@ -61,6 +64,7 @@ def test_one_line_leads_to_a_working_cluster_and_ui(release, debian, tmp_path):
         assert re.search(r"^admin .*admin", servers.shell(1, "docker drover user ls"), re.M)
         use_the_cluster(servers, 1)
         assert "failure" not in servers.shell(1, "docker drover doctor")
+        succeeds(servers.attempt("ssh", "admin@server-1", "docker compose version"))
 
         again = succeeds(one_line(servers, 1))
         assert "ready (unchanged)" in again.stderr and again.stdout == ""
@@ -146,14 +150,17 @@ def test_each_host_gets_its_own_file_of_the_release(servers, release):
 
     servers.docker("drover", "node", "remove", "server-2", "--force")
     succeeds(installer(servers, 2, "--uninstall"))
-    assert servers.shell(2, "ls /usr/sbin/droverd /usr/libexec/drover 2>/dev/null; pgrep -x droverd || true") == ""
+    assert servers.shell(2, "find /usr/sbin /usr/libexec -name '*drover*'; pgrep -x droverd || true") == ""
 
 
 def test_the_archive_serves_other_distributions(servers):
-    """server-2 now claims to be Arch Linux."""
+    """server-2 now claims to be Arch Linux, and to have a HAProxy that is too old."""
+    servers.shell(2, "install /dev/stdin /usr/sbin/haproxy", input="#!/bin/sh\necho HAProxy version 2.4.24\n")
     (servers.root(2) / "usr/lib/os-release").write_text("ID=arch\n")
     succeeds(installer(servers, 2, f"--init --no-web --package {URL}/v0.1.0/{ARCHIVE}"))
     use_the_cluster(servers, 2)
+    assert "/usr/local/libexec/drover/haproxy" in servers.shell(2, "pgrep -ax haproxy")
+    assert "installed as a package" in installer(servers, 3, f"--package {URL}/v0.1.0/{ARCHIVE}").stderr
     assert "ready (unchanged)" in succeeds(installer(servers, 2, "--version 0.1.0")).stderr
     servers.shell(2, "docker swarm leave --force")
     succeeds(installer(servers, 2, "--uninstall"))
@@ -167,7 +174,8 @@ def test_a_root_with_nothing_but_the_oldest_glibc_runs_a_container(servers, rele
     shutil.copytree(tmp_path / "conda/x86_64-conda-linux-gnu/sysroot/lib64", root / "lib64", symlinks=True)
     output_of(["tar", "-xf", release / ARCHIVE, "-C", root, "--strip-components", "1"])
     servers.shell(3, "mkdir /old/proc /old/dev /old/tmp /old/engine; mount -t proc proc /old/proc; "
-                     "mount --bind /dev /old/dev; mount --bind /run /old/engine")
+                     "mount --bind /dev /old/dev; mount --bind /run /old/engine; "
+                     "mkdir /old/etc; cp /etc/passwd /etc/group /old/etc")
     assert "2.34" in servers.shell(3, "chroot /old /lib64/libc.so.6")
     assert "unknown operation" in servers.shell(3, "chroot /old /libexec/drover/drover-signin </dev/null")
     assert "Compose" in servers.shell(3, "chroot /old /libexec/drover/docker-compose version")
