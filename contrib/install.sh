@@ -174,8 +174,9 @@ fetch_package() {
 check_package() {
   [ -z "$sha256" ] || [ "$(sha256sum <"$file" | cut -d' ' -f1)" = "$sha256" ] ||
     fail "the package does not match its SHA-256 checksum; download it again"
-  [ -n "$installed" ] && cmp -s "$file" "$kept" || is_new=1
+  [ -n "$installed" ] && [ ! -e "$broken" ] && cmp -s "$file" "$kept" || is_new=1
   "read_$kind"
+  [ "$installed" = "$wanted" ] || is_new=1
   # Otherwise a server could offer an older release, whose signature is valid too.
   case $wanted in "$version"-* | "${version:-$wanted}") ;; *) fail "the download is version $wanted, not $version" ;; esac
   # Nodes work together only if they are at most one minor release apart.
@@ -239,6 +240,8 @@ check_programs() {
     has docker || fail "Docker is not installed; install it, or omit --no-docker"
   elif [ "$manager" != deb ] && [ -z "${manager:+$repository}" ]; then
     has dockerd || fail "Docker Engine is not installed; install it first"
+  elif [ "$manager" = rpm ] && ! has dockerd; then
+    for each in podman-docker runc; do ! rpm -q $each >/dev/null || fail "$each conflicts with Docker's packages; remove it first"; done
   fi
 }
 
@@ -324,7 +327,7 @@ install_compose() {
 
 # dnf neither reinstalls nor downgrades with the command that installs.
 install_rpm() { rpm --upgrade --replacepkgs --oldpackage "$1"; }
-remove_rpm() { rpm --erase drover; }
+remove_rpm() { rpm --erase drover && { [ ! -e "$config.rpmsave" ] || mv "$config.rpmsave" "$config"; }; }
 
 find_rpm() {
   check_programs
@@ -344,6 +347,7 @@ find_archive() {
   check_programs
   ! has_package || fail "drover is installed as a package on this host; pass a package, or $remove_it"
   [ -n "$manager" ] || for each in nft wg; do has $each || fail "$each is not installed; install nftables and wireguard-tools"; done
+  has tar || fail "tar is not installed; install it"
   installed=$(cut -d' ' -f1 "${manifest%/*}/release" 2>/dev/null || true) kept=$cache/installed.tar.gz
   suffix=_linux_$(uname -m | sed s/x86_64/amd64/\;s/aarch64/arm64/).tar.gz
 }
@@ -356,8 +360,15 @@ read_archive() {
 }
 
 install_archive() {
-  tar -tzf "$1" | sed -n 's,^[^/]*/,/usr/local/,; /[^/]$/p' >"$work/files" &&
-    tar -xzf "$1" -C /usr/local --strip-components 1 --no-overwrite-dir --keep-directory-symlink || return
+  # Nothing is replaced until all files are on the disk.
+  stage=/usr/local/.drover.new
+  rm -rf $stage && mkdir $stage || return
+  tar -xzf "$1" -C $stage --strip-components 1 || { rm -rf $stage && return 1; }
+  (cd $stage && find . ! -type d) | sed 's,^\.,/usr/local,' >"$work/files"
+  while read -r each; do
+    mkdir -p "${each%/*}" && mv -f "$stage${each#/usr/local}" "$each" || return
+  done <"$work/files"
+  rm -rf $stage
   grep -svxFf "$work/files" "$manifest" | xargs -r rm -f
   cp "$work/files" "$manifest"
   [ -n "$installed" ] || systemctl enable droverd || return
@@ -408,25 +419,34 @@ copy_state() {
   [ -n "$copied" ] || fail "cannot copy the state to $backup; free some space"
 }
 
-state_format() { od -An -j60 -N4 -tx1 "$1/drover.db"; } # SQLite's user_version
 responds() { DOCKER_HOST=$socket drover api /drover/doctor?node=- 2>&1 | grep -q 'not found'; }
 
+runs_after_installing() { "install_$kind" "$1" >"$work/log" 2>&1 </dev/null && systemctl start droverd 2>/dev/null && retry 15 responds; }
+
+# $broken exists until an installation works. Until then, the copy of the state from before it is kept.
 install_drover() {
   changed "installing drover $wanted"
-  [ ! -e "$state/drover.db" ] || copy_state
-  if "install_$kind" "$file" >"$work/log" 2>&1 </dev/null && systemctl start droverd 2>/dev/null && retry 15 responds; then
-    install -D -m 644 "$file" "$kept"
+  [ ! -e "$state/drover.db" ] || { [ -e "$broken" ] && [ -e "$backup/drover.db" ]; } || copy_state
+  mkdir -p "$cache"
+  cp "$file" "$kept.new" || { rm -f "$kept.new" && fail "cannot write to $cache; free some space"; }
+  : >"$broken"
+  if runs_after_installing "$file"; then
+    mv "$kept.new" "$kept" && rm "$broken"
     return
   fi
+  rm "$kept.new"
   { tail -n 5 "$work/log" && journalctl -q -u droverd -n 10 -o cat; } >&2
-  [ -e "${installed:+$kept}" ] || fail "droverd $wanted does not start"
-  [ "$(state_format "$state")" = "$(state_format "$backup")" ] ||
-    fail "droverd $wanted does not start, and has changed the state format; the earlier state is in $backup"
+  [ -e "${installed:+$kept}" ] || fail "drover $wanted cannot be installed, or does not start"
+  # An earlier droverd leaves a state of a later format unchanged.
   systemctl reset-failed droverd
-  quietly "droverd $wanted does not start, and $installed cannot be reinstalled" "install_$kind" "$kept"
+  runs_after_installing "$kept" ||
+    fail "neither drover $wanted nor the earlier one starts; see \"journalctl -u droverd\". The earlier state is in $backup"
+  rm "$broken"
   start_droverd
-  fail "droverd $wanted does not start; $installed was reinstalled"
+  fail "drover $wanted cannot be installed, or does not start; $(kept_version) was reinstalled"
 }
+
+kept_version() { "find_$kind" && echo "$installed"; }
 
 write_settings() {
   cp "$config" "$work/config"
@@ -503,18 +523,16 @@ enter_cluster() {
   fi
 }
 
-# Only a new installation gets the web listener. It remains new until it has a cluster, because a first run can fail.
+# Only a new installation gets the web UI. $unfinished exists until it has a cluster, because a first run can fail.
 plan_web() {
-  [ -z "$no_web" ] && ! grep -qs ^web_listen: "$config" || return 0
-  [ -e "$unfinished" ] || { [ -z "$installed" ] && [ ! -e "$state/drover.db" ]; } || return 0
-  case $nl$settings in
-    *"${nl}web_listen="*) ;;
-    *) case $advertise in *:*:*) web="'[::]:8443'" ;; *) web=0.0.0.0:8443 ;; esac && settings=web_listen=$web$nl$settings ;;
-  esac
-  port=$(printf %s "$settings" | sed -n 's/^web_listen=.*:0*\([0-9]\{1,5\}\)[^0-9]*$/\1/p' | tail -n 1)
+  [ -n "$init" ] && [ -z "$no_web" ] && { [ -e "$unfinished" ] || [ -n "$is_first" ]; } || return 0
+  wants_web=1 web=$(printf %s "$settings" | sed -n 's/^web_listen=//p' | tail -n 1)
+  ! grep -qs ^web_listen: "$config" || return 0
+  # web_url is valid only together with the listener.
+  case $web$nl$settings in "$nl"web_url=* | "$nl"*"$nl"web_url=*) settings=${settings}web_listen=0.0.0.0:8443$nl ;; esac
+  port=$(echo "${web:-:8443}" | sed -n 's/.*:0*\([0-9]\{1,5\}\)[^0-9]*$/\1/p')
   ! is_listening "$(printf %04X "${port:-0}")" ||
     fail "another program listens on TCP port $port; choose a port with --set web_listen=0.0.0.0:PORT, or pass --no-web"
-  [ -n "$dry_run" ] || install -D /dev/null "$unfinished"
 }
 
 create_cluster() {
@@ -526,7 +544,17 @@ create_cluster() {
       cluster swarm init ${advertise:+--advertise-addr "$advertise"}
   fi
   say "other nodes reach this one at $(cluster info --format '{{.Swarm.NodeAddr}}'); \"docker drover node set-address\" changes that"
-  [ -z "$no_web" ] && grep -qE '^web_listen:.*:[0-9]' "$config" || return 0
+}
+
+start_web() {
+  if ! grep -q ^web_listen: "$config"; then
+    case $(cluster info --format '{{.Swarm.NodeAddr}}') in
+      *:*) settings="web_listen='[::]:8443'$nl" ;;
+      *) settings=web_listen=0.0.0.0:8443$nl ;;
+    esac
+    write_settings
+    start_droverd
+  fi
   retry 10 create_admin || fail "cannot create the first user: $(cat "$work/log"); run \"docker drover user create admin --admin\""
 }
 
@@ -560,7 +588,7 @@ remove() {
   [ -z "$dry_run" ] || return 0
   changed "removing drover"
   quietly "cannot remove drover" "remove_$kind"
-  rm -f "$kept"
+  rm -f "$kept" "$broken"
   [ -e "$compose" ] || rm -f "$compose" # a link to the one in the package
   for each in root ${SUDO_USER:-}; do runuser -u "$each" -- docker context rm -f drover >/dev/null 2>&1 || true; done
 }
@@ -596,8 +624,8 @@ main() {
 '
   package='' sha256='' version='' init='' joins='' seed='' token_file='' unlock_file='' advertise='' labels=''
   sources='' settings='' no_docker='' no_web='' dry_run='' print_file='' uninstall='' has_changed='' has_lists=''
-  is_new='' kind='' manager='' repository='' uncarried='' link=''
-  remove_it='run --uninstall and, with apt, "apt-get purge drover" first' unfinished=$cache/web-ui-pending
+  is_new='' kind='' manager='' repository='' uncarried='' link='' is_first='' wants_web=''
+  remove_it='run --uninstall and, with apt, "apt-get purge drover" first' unfinished=$cache/first-run broken=$cache/installing
   umask 022
   PATH=$PATH:/usr/sbin:/sbin:/usr/local/sbin:/usr/local/bin
   unset DOCKER_HOST DOCKER_CONTEXT DOCKER_CONFIG
@@ -615,9 +643,11 @@ main() {
   [ -z "$package" ] || fetch_package
   check_cluster
   [ -z "$package" ] || check_package
-  [ -z "$init" ] || plan_web
+  [ -n "$installed" ] || [ -e "$state/drover.db" ] || is_first=1
+  plan_web
   if [ -n "$dry_run" ]; then say "the preliminary checks pass" && return; fi
 
+  [ -z "$is_first" ] || install -D /dev/null "$unfinished"
   if [ "$kind" = image ]; then start_docker; else prepare_host; fi
   [ -z "$is_new" ] || install_drover
   [ "$kind" = image ] || provide_compose
@@ -625,7 +655,8 @@ main() {
   start_droverd
   open_ports
   enter_cluster
-  rm -f "$unfinished"
+  [ -z "$wants_web" ] || start_web
+  [ "$(swarm_state)" != active ] || rm -f "$unfinished"
   [ -z "$labels" ] || add_labels
   for user in root ${SUDO_USER:-}; do create_context "$user"; done
   verify

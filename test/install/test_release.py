@@ -7,7 +7,7 @@ import shutil
 import pytest
 
 from release import URL, build_release, served
-from servers import ROOT, Servers, build_package, output_of
+from servers import ROOT, Servers, build_package, output_of, repack
 
 ONE_LINE = re.search(r"^curl .*install\.sh.*$", (ROOT / "README.md").read_text(), re.M)[0]
 DEB, RPM, ARCHIVE = "drover_0.1.0-1_amd64.deb", "drover-0.1.0-1.x86_64.rpm", "drover_0.1.0_linux_amd64.tar.gz"
@@ -68,6 +68,10 @@ def test_one_line_leads_to_a_working_cluster_and_ui(release, debian, tmp_path):
 
         again = succeeds(one_line(servers, 1))
         assert "ready (unchanged)" in again.stderr and again.stdout == ""
+
+        repack(release / DEB, servers.root(1) / "root/broken.deb", droverd="/bin/false", Version="0.1.1-1")
+        assert "0.1.0-1 was reinstalled" in installer(servers, 1, "--package /root/broken.deb").stderr
+        assert servers.shell(1, "docker service ls --format {{.Replicas}}") == "1/1"
 
 
 @pytest.fixture(scope="module")
@@ -162,6 +166,13 @@ def test_the_archive_serves_other_distributions(servers):
     assert "/usr/local/libexec/drover/haproxy" in servers.shell(2, "pgrep -ax haproxy")
     assert "installed as a package" in installer(servers, 3, f"--package {URL}/v0.1.0/{ARCHIVE}").stderr
     assert "ready (unchanged)" in succeeds(installer(servers, 2, "--version 0.1.0")).stderr
+    # /usr/local has no room for a second copy, and the marker of an interrupted run asks for one.
+    servers.shell(2, "mkdir /root/small; mount -t tmpfs -o size=200m tmpfs /root/small; "
+                     "cp -a /usr/local/. /root/small; mount --bind /root/small /usr/local; "
+                     "touch /var/cache/drover/installing")
+    assert "No space left" in installer(servers, 2, "--version 0.1.0").stderr
+    servers.shell(2, "systemctl restart droverd; docker service ls; umount -l /usr/local")
+    assert "installing drover" in succeeds(installer(servers, 2, "--version 0.1.0")).stderr
     servers.shell(2, "docker swarm leave --force")
     succeeds(installer(servers, 2, "--uninstall"))
     assert servers.shell(2, "find /usr/local -ipath '*drover*' ! -type d; pgrep -x droverd || true") == ""
