@@ -1,6 +1,7 @@
 #include "ingress/haproxy/backend_kind.h"
 
 #include "base/digest.h"
+#include "base/system_ca.h"
 #include "ingress/haproxy/haproxy_rules.h"
 #include "ingress/haproxy/haproxy_writer.h"
 
@@ -15,8 +16,8 @@ std::string serverOptions(const labels::RoutedService& service) {
   // Containers are reached over the overlay, so only an external server's certificate is verified.
   if (service.scheme == "https" && service.host.empty()) options += " ssl verify none";
   if (service.scheme == "https" && !service.host.empty())
-    options += " ssl verify required ca-file @system-ca sni " + word("str(" + service.host + ")") +
-               " check-sni " + word(service.host);
+    options += " ssl verify required ca-file " + std::string(base::systemCaFile()) + " sni " +
+               word("str(" + service.host + ")") + " check-sni " + word(service.host);
   if (service.scheme == "https") options += " alpn h2,http/1.1 check-alpn http/1.1";
   if (service.scheme == "h2c") options += " proto h2";
   if (service.proxyProtocol)
