@@ -14,6 +14,10 @@ namespace cli {
 ClientCertificate clientCertificateOf(const api::ClientCertificate& issued,
                                       const std::string& key) {
   ClientCertificate read{issued.environment, issued.host, issued.ca, issued.certificate, key};
+  if (read.host.empty())
+    throw std::runtime_error(
+        "the node has no listener for Docker clients; add tcp://0.0.0.0:2376 to its setting "
+        "listen, and sign in again with your password. The web UI works without it");
   // They become part of a path and of the Docker CLI's arguments.
   constexpr std::string_view scheme = "tcp://";
   if (!isPlainName(read.environment) || !read.host.starts_with(scheme) ||
