@@ -51,15 +51,15 @@ def repack(package, target, droverd=None, **fields):
 class Servers:
     """A context: entering starts them, and leaving removes them."""
 
-    def __init__(self, name, count, directory, release="bookworm"):
-        self.count, self.release, self.directory = count, release, directory
+    def __init__(self, name, count, directory, release="bookworm", *options):
+        self.count, self.release, self.directory, self.options = count, release, directory, options
         toolchain.install()
         self.env = {"PATH": toolchain.CLIENT_PATH, "HOME": str(Path.home()), "LANG": "C.UTF-8",
                     "DROVER_SERVERS": name, "DOCKER_CONFIG": str(directory / "docker")}
 
     def __enter__(self):
         self.control("down")
-        self.control("up", str(self.count), "--release", self.release)
+        self.control("up", str(self.count), "--release", self.release, *self.options)
         return self
 
     def __exit__(self, *_):

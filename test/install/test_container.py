@@ -83,7 +83,8 @@ def test_a_user_of_the_host_has_the_plugin(servers):
 def test_the_providers_run_in_the_container(servers):
     listed = servers.shell(1, "docker drover api /drover/pool-providers; docker drover api /drover/zone-providers")
     assert all(f'"{name}"' in listed for name in ("aws", "machine", "route53", "lexicon")) and '"Error"' not in listed
-    servers.shell(1, f"{ENGINE} exec --user 65531 {NAME} python3 -c 'import boto3, dns.update, lexicon.client'")
+    python = f"{ENGINE} exec --user 65531 --env PYTHONPATH=/usr/libexec/drover/python {NAME} python3"
+    servers.shell(1, f"{python} -c 'import boto3, dns.update, lexicon.client'")
 
 
 def test_a_drain_leaves_the_container_alone(servers):

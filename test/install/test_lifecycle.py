@@ -281,6 +281,8 @@ def test_an_upgrade_from_the_previous_release(servers, package, tmp_path):
     docker = "docker -H unix:///run/drover/docker.sock"
     for number in (1, 2, 3):
         (servers.root(number) / "root/old.deb").write_bytes(old.read_bytes())
+        # That release looks for wireguard-go only on the PATH.
+        servers.shell(number, "apt-get -qq -y --no-install-recommends install wireguard-go")
         servers.shell(number, "dpkg --install /root/old.deb; systemctl start droverd")
     servers.shell(1, f"{docker} swarm init --advertise-addr eth0")
     token = servers.docker("swarm", "join-token", "--quiet", "worker")

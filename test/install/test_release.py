@@ -7,7 +7,7 @@ import shutil
 import pytest
 
 from release import URL, build_release, served
-from servers import ROOT, Servers, build_package, output_of, repack
+from servers import ROOT, Servers, build_package, output_of, repack, wait_until
 
 ONE_LINE = re.search(r"^curl .*install\.sh.*$", (ROOT / "README.md").read_text(), re.M)[0]
 DEB, RPM, ARCHIVE = "drover_0.1.0-1_amd64.deb", "drover-0.1.0-1.x86_64.rpm", "drover_0.1.0_linux_amd64.tar.gz"
@@ -49,7 +49,7 @@ def use_the_cluster(servers, number):
     assert "root" in servers.shell(number, "curl -fsS --retry 9 --retry-all-errors -HHost:web.test 127.0.0.1/passwd")
 
 
-@pytest.mark.parametrize("debian", ["bookworm", "trixie", "forky"])
+@pytest.mark.parametrize("debian", ["bookworm", "trixie"])
 def test_one_line_leads_to_a_working_cluster_and_ui(release, debian, tmp_path):
     with Servers("release", 1, tmp_path, debian) as servers, served(servers, release.parent):
         assert "settings are invalid" in one_line(servers, 1, "--set acme_servr=letsencrypt").stderr
@@ -72,6 +72,22 @@ def test_one_line_leads_to_a_working_cluster_and_ui(release, debian, tmp_path):
         repack(release / DEB, servers.root(1) / "root/broken.deb", droverd="/bin/false", Version="0.1.1-1")
         assert "0.1.0-1 was reinstalled" in installer(servers, 1, "--package /root/broken.deb").stderr
         assert servers.shell(1, "docker service ls --format {{.Replicas}}") == "1/1"
+
+
+def test_the_package_works_on_the_next_debian(release, tmp_path):
+    """Its systemd does not start on a machine with cgroup v1, so the test starts the daemons."""
+    with Servers("release", 1, tmp_path, "forky", "--minimal") as servers:
+        shutil.copy(release / DEB, servers.root(1) / "root")
+        servers.shell(1, "apt-get -qq update; apt-get -qq -y --no-install-recommends install "
+                         f"docker.io docker-cli haproxy curl /root/{DEB}")
+        servers.shell(1, "mkdir -p /run/drover /root/.docker/cli-plugins; "
+                         "ln -s /usr/libexec/drover/docker-compose /root/.docker/cli-plugins; "
+                         "for each in dockerd droverd; do setsid $each >/root/$each.log 2>&1 </dev/null & done; "
+                         "docker context create drover --docker host=unix:///run/drover/docker.sock; "
+                         "docker context use drover")
+        wait_until(lambda: servers.shell(1, "docker ps >/dev/null && echo up || true"), 60, every=0.5)
+        servers.shell(1, "docker swarm init --advertise-addr eth0")
+        use_the_cluster(servers, 1)
 
 
 @pytest.fixture(scope="module")
