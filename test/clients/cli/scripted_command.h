@@ -5,12 +5,14 @@
 #include <criterion/criterion.h>
 #include <sys/socket.h>
 
+#include <poll.h>
 #include <cstdio>
 #include <fstream>
 #include <sstream>
 #include <thread>
 
 #include "clients/cli/arguments.h"
+#include "clients/cli/sockets.h"
 
 namespace test {
 
@@ -35,7 +37,9 @@ struct ScriptedCommand {
   }
 
   void serve(const base::Fd& listener, const cli::Words& responses) {
-    cli::Connection connection{base::Fd(::accept(listener.get(), nullptr, nullptr))};
+    pollfd waiting{listener.get(), POLLIN, 0};
+    ::poll(&waiting, 1, -1);
+    cli::Connection connection{cli::acceptFrom(listener)};
     for (const std::string& response : responses) {
       const std::string request = connection.read();  // small, and written at once
       if (request.empty()) return;
