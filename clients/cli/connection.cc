@@ -3,18 +3,15 @@
 #include <sys/socket.h>
 
 #include <poll.h>
+#include <system_error>
 
+#include "clients/cli/docker_config.h"
 #include "clients/cli/sockets.h"
 
 namespace cli {
 namespace {
 
 constexpr const char* defaultSocket = "/run/drover/docker.sock";
-
-std::string environmentValue(const char* name) {
-  const char* value = std::getenv(name);
-  return value ? value : "";
-}
 
 // poll() cannot wait for these events on every system, so they are also checked at this interval.
 constexpr int closeCheckMilliseconds = 100;
@@ -51,6 +48,12 @@ Connection::Connection(const Endpoint& endpoint) {
   if (!endpoint.socket.empty()) {
     socket_ = connectTo(endpoint.socket);
     return;
+  }
+  try {
+    if (const std::string path = unixSocketOf(endpoint); !path.empty()) socket_ = connectTo(path);
+    if (socket_) return;
+  } catch (const std::system_error&) {
+    // The Docker CLI fails too, with the message that its users know.
   }
   auto [ours, theirs] = openSocketPair();
   socket_ = std::move(ours);

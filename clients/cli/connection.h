@@ -2,8 +2,8 @@
 
 // A blocking connection to the Docker API.
 //
-// It normally runs `docker system dial-stdio`, so that contexts, TLS and ssh:// behave as they do
-// for every other Docker command.
+// Unless the endpoint is a unix socket, it runs `docker system dial-stdio`, so that TLS and ssh://
+// behave as they do for every other Docker command.
 
 #include <chrono>
 #include <memory>

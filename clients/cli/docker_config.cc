@@ -1,6 +1,10 @@
 #include "clients/cli/docker_config.h"
 
 #include <cstdlib>
+#include <map>
+#include <optional>
+
+#include "base/digest.h"
 
 namespace cli {
 namespace {
@@ -38,14 +42,65 @@ std::string dockerConfigDirectory(const Endpoint& endpoint) {
       return command.back().substr(command.back().starts_with(flag) ? flag.size() : 0);
   }
   const char *directory = std::getenv("DOCKER_CONFIG"), *home = std::getenv("HOME");
-  return directory ? directory : std::string(home ? home : "") + "/.docker";
+  return directory && *directory ? directory : std::string(home ? home : "") + "/.docker";
+}
+
+rapidjson::Document readJsonFile(const std::string& path) {
+  return base::parseJson(::access(path.c_str(), R_OK) == 0 ? readInput(path, maxDockerConfig) : "");
+}
+
+// Returns the value of each flag by its long name, or nothing if a flag is repeated or is not one
+// of these three.
+std::optional<std::map<std::string, std::string>> endpointFlags(const Words& command) {
+  std::map<std::string, std::string> values;
+  for (size_t i = 1; i < command.size(); i++) {
+    const size_t equals = command[i].find('=');
+    std::string name = command[i].substr(0, equals);
+    if (name == "-H") name = "--host";
+    if (name == "-c") name = "--context";
+    if (name != "--host" && name != "--context" && name != "--config") return std::nullopt;
+    if (equals == std::string::npos && ++i == command.size()) return std::nullopt;
+    const std::string value = command[i].substr(equals == std::string::npos ? 0 : equals + 1);
+    if (value.empty() || !values.emplace(name, value).second) return std::nullopt;
+  }
+  return values;
+}
+
+// Returns an empty string if the context does not exist or uses TLS.
+std::string hostOfContext(const Endpoint& endpoint, const std::string& name) {
+  const std::string contexts = dockerConfigDirectory(endpoint) + "/contexts/";
+  const std::string id = base::sha256(name);
+  if (name == "default" || ::access((contexts + "tls/" + id).c_str(), F_OK) == 0) return "";
+  const rapidjson::Document context = readJsonFile(contexts + "meta/" + id + "/meta.json");
+  const rapidjson::Value& docker = base::child(base::child(context, "Endpoints"), "docker");
+  return base::isTrue(docker, "SkipTLSVerify") ? "" : std::string(base::text(docker, "Host"));
+}
+
+// The order is that of the Docker CLI.
+std::string hostOf(const Endpoint& endpoint) {
+  const auto flags = endpointFlags(endpoint.docker);
+  if (!flags || !environmentValue("DOCKER_TLS").empty() ||
+      !environmentValue("DOCKER_TLS_VERIFY").empty())
+    return "";
+  if (flags->contains("--host")) return flags->contains("--context") ? "" : flags->at("--host");
+  if (flags->contains("--context")) return hostOfContext(endpoint, flags->at("--context"));
+  if (std::getenv("DOCKER_HOST")) return environmentValue("DOCKER_HOST");
+  if (std::getenv("DOCKER_CONTEXT"))
+    return hostOfContext(endpoint, environmentValue("DOCKER_CONTEXT"));
+  const rapidjson::Document config = dockerConfigFile(endpoint);
+  return hostOfContext(endpoint, std::string(base::text(config, "currentContext")));
 }
 
 }  // namespace
 
 rapidjson::Document dockerConfigFile(const Endpoint& endpoint) {
-  const std::string path = dockerConfigDirectory(endpoint) + "/config.json";
-  return base::parseJson(::access(path.c_str(), R_OK) == 0 ? readInput(path, maxDockerConfig) : "");
+  return readJsonFile(dockerConfigDirectory(endpoint) + "/config.json");
+}
+
+std::string unixSocketOf(const Endpoint& endpoint) {
+  constexpr std::string_view scheme = "unix://";
+  const std::string host = hostOf(endpoint);
+  return host.starts_with(scheme) ? host.substr(scheme.size()) : "";
 }
 
 Headers parseCustomHeaders(std::string_view text) {
@@ -62,8 +117,8 @@ Headers parseCustomHeaders(std::string_view text) {
 }
 
 void addCustomHeaders(Client& client) {
-  const char* variable = std::getenv("DOCKER_CUSTOM_HEADERS");
-  if (variable && *variable) {
+  const std::string variable = environmentValue("DOCKER_CUSTOM_HEADERS");
+  if (!variable.empty()) {
     for (const auto& [name, value] : parseCustomHeaders(variable)) client.setHeader(name, value);
     return;
   }

@@ -14,6 +14,10 @@ namespace cli {
 // Returns config.json, or a value that is not an object if the file cannot be read.
 rapidjson::Document dockerConfigFile(const Endpoint& endpoint);
 
+// Returns the unix socket to which the Docker CLI would connect, according to its flags, variables
+// and contexts. Returns an empty string for any other endpoint, and whenever it is not certain.
+std::string unixSocketOf(const Endpoint& endpoint);
+
 using Headers = std::vector<std::pair<std::string, std::string>>;
 
 // Parses DOCKER_CUSTOM_HEADERS, which is one CSV record of NAME=VALUE fields. Pure. Throws

@@ -84,8 +84,7 @@ void Process::signal(int number) {
 MemoryFile::MemoryFile(std::string_view content) : file_(base::memoryFile(content)) {}
 
 std::string MemoryFile::text() const {
-  std::string content(static_cast<size_t>(::lseek(fd(), 0, SEEK_END)), '\0');
-  if (::pread(fd(), content.data(), content.size(), 0) < 0) throwErrno("cannot read a memory file");
+  std::string content = base::contentOf(file_);
   return content.erase(content.find_last_not_of("\r\n") + 1);
 }
 
@@ -97,6 +96,11 @@ TemporaryDirectory::TemporaryDirectory() : path_("/tmp/drover-XXXXXX") {
 TemporaryDirectory::~TemporaryDirectory() {
   std::error_code ignored;
   std::filesystem::remove_all(path_, ignored);
+}
+
+std::string environmentValue(const char* name) {
+  const char* value = std::getenv(name);
+  return value ? value : "";
 }
 
 std::string readInput(const std::string& path, size_t limit) {

@@ -63,6 +63,9 @@ class TemporaryDirectory {
   std::string path_;
 };
 
+// Returns an empty string if the variable is not set.
+std::string environmentValue(const char* name);
+
 // Returns the content of a file, or of stdin for "-". Throws if it is larger than `limit` bytes.
 std::string readInput(const std::string& path, size_t limit);
 // The same for a file that a person has written: the result is in UTF-8, without a byte order mark.

@@ -16,14 +16,9 @@
 namespace cli {
 namespace {
 
-std::string shellVariable(const char* name) {
-  const char* value = std::getenv(name);
-  return value ? value : "";
-}
-
 // Returns the values of a flag, or else the entries of the shell's variable that stands for it.
 Words flagOrShell(Words values, const char* variable, const std::string& separator) {
-  return values.empty() ? docker::splitComposeList(shellVariable(variable), separator) : values;
+  return values.empty() ? docker::splitComposeList(environmentValue(variable), separator) : values;
 }
 
 // The link stores what the shell selects, because the leader reads later commits without a shell.
@@ -33,7 +28,7 @@ api::GitSource gitSource(Context& context) {
   git.url = context.value("git");
   git.secret = context.value("secret");
   git.poll = context.value("poll");
-  const std::string separator = shellVariable("COMPOSE_PATH_SEPARATOR");
+  const std::string separator = environmentValue("COMPOSE_PATH_SEPARATOR");
   git.files =
       flagOrShell(namedComposeFiles(context), "COMPOSE_FILE", separator.empty() ? ":" : separator);
   git.envFiles = flagOrShell(context.values("env-file"), "COMPOSE_ENV_FILES", ",");
@@ -77,7 +72,7 @@ bool addLocalSource(Context& context, api::Deploy& source) {
 
 // Returns the entries of the shell's COMPOSE_PROFILES, around which Compose ignores spaces.
 Words shellProfiles() {
-  std::string text = shellVariable("COMPOSE_PROFILES");
+  std::string text = environmentValue("COMPOSE_PROFILES");
   std::erase(text, ' ');
   const Words profiles = docker::splitComposeList(text, ",");
   return profiles.empty() ? Words{""} : profiles;
