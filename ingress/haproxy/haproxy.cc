@@ -18,6 +18,7 @@
 #include <thread>
 #include <utility>
 
+#include "base/carried_program.h"
 #include "base/command.h"
 #include "base/digest.h"
 #include "base/fd.h"
@@ -107,13 +108,10 @@ std::set<uint16_t> leaveTaken(BalancePlan& plan, const std::set<uint16_t>& ours)
 
 // The configuration needs HAProxy 2.6, and Ubuntu 22.04 and early releases of RHEL 9 have 2.4. A
 // later one of the host is preferred, because it gets the distribution's updates.
-const char* haproxyProgram() {
-  for (const char* carried : {"/usr/libexec/drover/haproxy", "/usr/local/libexec/drover/haproxy"}) {
-    if (::access(carried, X_OK) == 0 &&
-        base::programVersion({"haproxy", "-v"}) < std::array{2, 6, 0})
-      return carried;
-  }
-  return "haproxy";
+std::string haproxyProgram() {
+  const std::optional<std::string> carried = base::carriedProgram("haproxy");
+  return carried && base::programVersion({"haproxy", "-v"}) < std::array{2, 6, 0} ? *carried
+                                                                                  : "haproxy";
 }
 
 unsigned workerThreads() {

@@ -9,6 +9,7 @@
 #include <fstream>
 #include <sstream>
 
+#include "base/carried_program.h"
 #include "base/command.h"
 #include "base/fd.h"
 #include "base/json.h"
@@ -16,7 +17,6 @@
 #include "cluster/catalog/node_client.h"
 #include "docker/heads.h"
 #include "operations/diagnosis/nat_rules.h"
-#include "overlay/kernel/kernel_plan.h"
 #include "overlay/kernel/nft_exceptions.h"
 #include "storage/worker/worker_image.h"
 
@@ -117,7 +117,7 @@ HostFacts withSystemFacts(HostFacts facts, const std::string& engineDir,
        {"nft", "wg", "wireguard-go", "haproxy", "dehydrated", "curl", "git", "ssh"}) {
     if (isOnPath(each)) facts.programs.insert(each);
   }
-  if (overlay::bundledWireguardGo()) facts.programs.insert("wireguard-go");
+  if (base::carriedProgram("wireguard-go")) facts.programs.insert("wireguard-go");
   if (storage::findRestic(restic)) facts.programs.insert("restic");
   facts.tablesThatListClients = tablesThatListClients();
   facts.savedRulesets = savedRulesets();

@@ -13,6 +13,7 @@
 #include <system_error>
 #include <thread>
 
+#include "base/carried_program.h"
 #include "base/command.h"
 #include "overlay/kernel/announcement.h"
 #include "overlay/kernel/fast_path.h"
@@ -49,8 +50,9 @@ void useAllProcessors() {
 }
 
 // Where the kernel has no WireGuard, wireguard-go does its work; it goes on when we end.
+// A release carries one with segmentation offload, which some distributions' builds lack.
 void startUserSpaceMesh() {
-  base::runOrThrow({bundledWireguardGo().value_or("wireguard-go"), meshDevice}, {});
+  base::runOrThrow({base::carriedProgram("wireguard-go").value_or("wireguard-go"), meshDevice}, {});
   for (auto waited = deviceLookEvery; !hasDevice(meshDevice) && waited < deviceWait;
        waited += deviceLookEvery)
     std::this_thread::sleep_for(deviceLookEvery);
@@ -305,14 +307,6 @@ void putTable(const RuleTable& table) {
 }
 
 }  // namespace
-
-std::optional<std::string> bundledWireguardGo() {
-  for (const char* each :
-       {"/usr/libexec/drover/wireguard-go", "/usr/local/libexec/drover/wireguard-go"}) {
-    if (::access(each, X_OK) == 0) return each;
-  }
-  return std::nullopt;
-}
 
 Kernel hostKernel() {
   return {carryOut, speedUp, removeAll, describe, putTable, hostAddresses};

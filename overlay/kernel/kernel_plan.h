@@ -83,8 +83,4 @@ struct Kernel {
 };
 Kernel hostKernel();
 
-// Returns the path of the wireguard-go that is installed with drover where the distribution's has
-// no segmentation offload.
-std::optional<std::string> bundledWireguardGo();
-
 }  // namespace overlay

@@ -11,8 +11,10 @@
 #include <stdexcept>
 #include <vector>
 
+#include "base/carried_program.h"
 #include "base/command.h"
 #include "base/digest.h"
+#include "base/program_version.h"
 #include "base/system_ca.h"
 #include "docker/internal_objects.h"
 
@@ -40,13 +42,7 @@ std::vector<std::string> programsInPath(const std::string& name) {
 
 // Earlier versions fill in sparse files and damage some link targets.
 bool isRecentRestic(const std::string& program) {
-  if (::access(program.c_str(), X_OK) != 0) return false;
-  std::istringstream output(base::runCommand({program, "version"}).out);
-  std::string name;
-  std::array<int, 3> version{};
-  char dot = 0;
-  output >> name >> version[0] >> dot >> version[1] >> dot >> version[2];
-  return name == "restic" && version >= std::array{0, 17, 1};
+  return base::programVersion({program, "version"}) >= std::array{0, 17, 1};
 }
 
 void addProgram(ImageFiles& files, const std::string& name, const std::string& program) {
@@ -86,8 +82,8 @@ void appendEntry(std::string& archive, std::string_view path, std::string_view c
 
 std::optional<std::string> findRestic(const std::string& setting) {
   std::vector<std::string> candidates = programsInPath("restic");
-  candidates.insert(candidates.begin(),
-                    {"/usr/libexec/drover/restic", "/usr/local/libexec/drover/restic"});
+  if (auto carried = base::carriedProgram("restic"))
+    candidates.insert(candidates.begin(), *carried);
   if (!setting.empty()) candidates = {setting};
   for (const std::string& each : candidates) {
     if (isRecentRestic(each)) return each;

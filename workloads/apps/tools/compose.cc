@@ -6,6 +6,7 @@
 #include <algorithm>
 
 #include "base/api_error.h"
+#include "base/carried_program.h"
 #include "base/sandbox.h"
 #include "base/yaml_tree.h"
 #include "docker/project_search.h"
@@ -31,10 +32,7 @@ std::string findCompose(std::string configured) {
     std::string path = std::string(directory) + "/docker/cli-plugins/docker-compose";
     if (::access(path.c_str(), X_OK) == 0) return path;
   }
-  for (const char* bundled :
-       {"/usr/libexec/drover/docker-compose", "/usr/local/libexec/drover/docker-compose"}) {
-    if (::access(bundled, X_OK) == 0) return bundled;
-  }
+  if (auto carried = base::carriedProgram("docker-compose")) return *carried;
   throw base::ApiError(501,
                        "Compose 2 is not installed on this node; install the package "
                        "docker-compose-plugin or docker-compose 2, or set compose_program");
