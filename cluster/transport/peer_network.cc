@@ -139,7 +139,11 @@ void PeerNetwork::takeRefusals() {
   for (int i = 0; i < packetsPerTurn; i++) {
     sockaddr_in6 address{};
     alignas(cmsghdr) char control[512];
+    char byte = 0;
+    iovec payload{&byte, 1};  // qemu-user ignores a call that has no buffer
     msghdr message{};
+    message.msg_iov = &payload;
+    message.msg_iovlen = 1;
     message.msg_name = &address;
     message.msg_namelen = sizeof address;
     message.msg_control = control;
