@@ -218,7 +218,7 @@ check_cluster() {
 #   install_KIND FILE, remove_KIND
 #   url_of_KIND         optional: the path of $version on a server without signatures
 
-apt_get() { DEBIAN_FRONTEND=noninteractive apt-get -qq -y -o DPkg::Lock::Timeout=300 "$@"; }
+apt_get() { DEBIAN_FRONTEND=noninteractive apt-get -qq -y -o DPkg::Lock::Timeout=300 -o Dpkg::Use-Pty=0 "$@"; }
 version_of() { dpkg-query -Wf '${db:Status-Status} ${Version}' "$1" 2>/dev/null | sed -n 's/^installed //p'; }
 has_deb() { [ -n "$(version_of "$1")" ]; }
 has_rpm() { rpm -q --whatprovides "$1" >/dev/null; }
@@ -307,6 +307,8 @@ read_deb() {
   # A package that was built for one release of Debian has only the programs that are too old there.
   for each in restic wireguard-go; do grep -q "libexec/drover/$each\$" "$work/files" || uncarried="$uncarried $each"; done
   [ -n "$is_new" ] || return 0
+  # A package that carries its libraries fits every release.
+  [ -n "$installed" ] || ! grep -q libexec/drover/lib/ "$work/files" || return 0
   quietly "cannot update the package lists" update_lists
   quietly "the package does not fit this release of the distribution" apt_get --simulate --allow-downgrades install "$file"
 }
