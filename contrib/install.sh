@@ -40,6 +40,7 @@ start_docker() { systemctl -q is-active docker || quietly "cannot start Docker E
 is_listening() { grep -qsE "^ *[0-9]+: [0-9A-F]+:$1 [0:]+ 0A" /proc/net/tcp /proc/net/tcp6; } # a TCP port, in hexadecimal
 # A removed .deb counts too: purging it later would delete the state and settings of another kind.
 has_package() { [ -e /var/lib/dpkg/info/drover.list ] || [ -e /usr/sbin/droverd ]; }
+main_pid() { systemctl show -p MainPID --value droverd; }
 swarm_state() { cluster info --format '{{.Swarm.LocalNodeState}}' 2>/dev/null || true; }
 
 # quietly ERROR COMMAND...: shows the command's output only if it fails.
@@ -167,6 +168,10 @@ fetch_package() {
     sha256=$(NAME=${package##*/} awk '$2 == ENVIRON["NAME"] { print $1 }' "$work/sums")
     [ -z "$sha256" ] || { verify_sums "$(dirname "$package")" && return; }
   fi
+  if [ -n "$release_key" ]; then
+    case $package in "${release_url:-none}"/*) fail "the release's SHA256SUMS is missing, or does not list ${package##*/}" ;; esac
+    say "warning: the package is not part of a signed release"
+  fi
   ! (get "$package.sha256" "$work/sums") 2>/dev/null || sha256=$(cut -d' ' -f1 <"$work/sums")
   case $sha256:$package in :http://* | :https://*) fail "the package has no checksum; pass it with --sha256, or end a directory's URL with a slash" ;; esac
 }
@@ -222,14 +227,16 @@ apt_get() { DEBIAN_FRONTEND=noninteractive apt-get -qq -y -o DPkg::Lock::Timeout
 version_of() { dpkg-query -Wf '${db:Status-Status} ${Version}' "$1" 2>/dev/null | sed -n 's/^installed //p'; }
 has_deb() { [ -n "$(version_of "$1")" ]; }
 has_rpm() { rpm -q --whatprovides "$1" >/dev/null; }
-add_deb() { update_lists && apt_get install --no-install-recommends "$@"; }
+add_deb() { update_lists && apt_get install --no-remove --no-install-recommends "$@"; }
 add_rpm() { dnf -qy --setopt=install_weak_deps=False install "$@"; }
 
-# A server that has just booted updates them itself, and apt does not wait for that lock.
+# A server that has just booted updates them itself, and apt does not wait for that lock. One source that fails
+# does not stop the others, so its error is only shown if an installation fails.
 update_lists() {
-  [ -n "$has_lists" ] || { retry 300 updates_or_fails && cat "$work/lists" && [ -n "$has_lists" ]; }
+  [ -e "$work/lists" ] || retry 300 updates_or_fails || true
+  cat "$work/lists"
 }
-updates_or_fails() { { LC_ALL=C apt_get update >"$work/lists" 2>&1 && has_lists=1; } || ! grep -q 'Could not get lock' "$work/lists"; }
+updates_or_fails() { LC_ALL=C apt_get update >"$work/lists" 2>&1 </dev/null || ! grep -q 'Could not get lock' "$work/lists"; }
 
 check_programs() {
   getconf GNU_LIBC_VERSION 2>/dev/null | awk -F'[ .]' '{ is_new = $2 * 1000 + $3 >= 2034 } END { exit !is_new }' ||
@@ -240,10 +247,14 @@ check_programs() {
     has docker || fail "Docker is not installed; install it, or omit --no-docker"
   elif [ "$manager" != deb ] && [ -z "${manager:+$repository}" ]; then
     has dockerd || fail "Docker Engine is not installed; install it first"
-  elif [ "$manager" = rpm ] && ! has dockerd; then
-    for each in podman-docker runc; do ! rpm -q $each >/dev/null || fail "$each conflicts with Docker's packages; remove it first"; done
+  elif ! has dockerd; then
+    "check_conflicts_$manager"
   fi
 }
+
+conflicts() { fail "$1 conflicts with Docker's packages; remove it first, or install Docker Engine yourself"; }
+check_conflicts_deb() { for each in podman-docker containerd.io docker-ce-cli; do ! has_deb $each || conflicts $each; done; }
+check_conflicts_rpm() { for each in podman-docker runc; do ! rpm -q $each >/dev/null || conflicts $each; done; }
 
 install_docker() {
   changed "installing Docker Engine"
@@ -252,7 +263,7 @@ install_docker() {
     get "https://download.docker.com/linux/$repository/docker-ce.repo" /etc/yum.repos.d/docker-ce.repo
     set -- docker-ce docker-ce-cli containerd.io
   else
-    quietly "cannot update the package lists" update_lists
+    update_lists >/dev/null
     set -- docker.io ca-certificates
     ! apt-cache policy docker-cli | grep -q 'Candidate: [0-9]' || set -- "$@" docker-cli
     [ ! -d /sys/kernel/security/apparmor ] || set -- "$@" apparmor
@@ -309,7 +320,7 @@ read_deb() {
   [ -n "$is_new" ] || return 0
   # A package that carries its libraries fits every release.
   [ -n "$installed" ] || ! grep -q libexec/drover/lib/ "$work/files" || return 0
-  quietly "cannot update the package lists" update_lists
+  update_lists >/dev/null
   quietly "the package does not fit this release of the distribution" apt_get --simulate --allow-downgrades install "$file"
 }
 
@@ -413,7 +424,7 @@ install_image() {
 copy_state() {
   rm -rf "$backup" && mkdir -m 700 "$backup"
   pid=0
-  [ "$kind" = image ] || pid=$(systemctl show -p MainPID --value droverd)
+  [ "$kind" = image ] || pid=$(main_pid)
   [ ! -e "$home/container" ] || pid=$("$home/container" pid)
   [ "$pid" = 0 ] || kill -STOP "$pid"
   cp -p "$state"/drover.db* "$backup" && copied=1 || copied=
@@ -423,12 +434,18 @@ copy_state() {
 
 responds() { DOCKER_HOST=$socket drover api /drover/doctor?node=- 2>&1 | grep -q 'not found'; }
 
-runs_after_installing() { "install_$kind" "$1" >"$work/log" 2>&1 </dev/null && systemctl start droverd 2>/dev/null && retry 15 responds; }
+# A host's policy-rc.d can keep the package from restarting droverd.
+runs_after_installing() {
+  before=$(main_pid) action=start
+  "install_$kind" "$1" >"$work/log" 2>&1 </dev/null || return
+  [ "$(main_pid)" != "$before" ] || action=restart
+  systemctl $action droverd 2>/dev/null && retry 15 responds
+}
 
-# $broken exists until an installation works. Until then, the copy of the state from before it is kept.
+# $broken exists until an installation works. While droverd is down after one, the copy of the state from before it is kept.
 install_drover() {
   changed "installing drover $wanted"
-  [ ! -e "$state/drover.db" ] || { [ -e "$broken" ] && [ -e "$backup/drover.db" ]; } || copy_state
+  [ ! -e "$state/drover.db" ] || { [ -e "$broken" ] && [ -e "$backup/drover.db" ] && ! responds; } || copy_state
   mkdir -p "$cache"
   cp "$file" "$kept.new" || { rm -f "$kept.new" && fail "cannot write to $cache; free some space"; }
   : >"$broken"
@@ -437,7 +454,7 @@ install_drover() {
     return
   fi
   rm "$kept.new"
-  { tail -n 5 "$work/log" && journalctl -q -u droverd -n 10 -o cat; } >&2
+  { tail -n 5 "$work/log" && { responds || journalctl -q -u droverd -n 10 -o cat; }; } >&2
   [ -e "${installed:+$kept}" ] || fail "drover $wanted cannot be installed, or does not start"
   # An earlier droverd leaves a state of a later format unchanged.
   systemctl reset-failed droverd
@@ -513,8 +530,10 @@ open_ports() {
 }
 
 enter_cluster() {
-  [ "$(swarm_state)" != active ] || return 0
-  if [ -n "$init" ]; then
+  if [ "$(swarm_state)" = active ]; then
+    address=$(cluster info --format '{{.Swarm.NodeAddr}}')
+    [ "${advertise:-$address}" = "$address" ] || say "this node keeps its address $address; \"docker drover node set-address\" changes it"
+  elif [ -n "$init" ]; then
     create_cluster
   elif [ -n "$joins" ]; then
     changed "joining the cluster through $seed"
@@ -557,6 +576,7 @@ start_web() {
     write_settings
     start_droverd
   fi
+  [ -z "$(DOCKER_HOST=$socket drover user ls --quiet 2>/dev/null)" ] || return 0
   retry 10 create_admin || fail "cannot create the first user: $(cat "$work/log"); run \"docker drover user create admin --admin\""
 }
 
@@ -585,8 +605,10 @@ add_labels() {
 
 remove() {
   [ -n "$installed" ] || { say "drover is not installed" && return; }
-  [ "$(swarm_state)" != active ] ||
-    fail "this node is in a cluster; run \"docker drover node remove\" or \"docker swarm leave\" first"
+  case $(swarm_state) in
+    active | locked) fail "this node is in a cluster; run \"docker drover node remove\" or \"docker swarm leave\" first" ;;
+    '') say "warning: droverd does not respond; if this node is in a cluster, its HAProxy and network rules stay until the next boot" ;;
+  esac
   [ -z "$dry_run" ] || return 0
   changed "removing drover"
   quietly "cannot remove drover" "remove_$kind"
@@ -625,7 +647,7 @@ main() {
   backup=$state/before-upgrade cache=/var/cache/drover home=/usr/local/lib/drover host=$(uname -n) nl='
 '
   package='' sha256='' version='' init='' joins='' seed='' token_file='' unlock_file='' advertise='' labels=''
-  sources='' settings='' no_docker='' no_web='' dry_run='' print_file='' uninstall='' has_changed='' has_lists=''
+  sources='' settings='' no_docker='' no_web='' dry_run='' print_file='' uninstall='' has_changed=''
   is_new='' kind='' manager='' repository='' uncarried='' link='' is_first='' wants_web=''
   remove_it='run --uninstall and, with apt, "apt-get purge drover" first' unfinished=$cache/first-run broken=$cache/installing
   umask 022
@@ -649,7 +671,7 @@ main() {
   plan_web
   if [ -n "$dry_run" ]; then say "the preliminary checks pass" && return; fi
 
-  [ -z "$is_first" ] || install -D /dev/null "$unfinished"
+  [ -z "$is_first" ] || [ -z "$init" ] || install -D /dev/null "$unfinished"
   if [ "$kind" = image ]; then start_docker; else prepare_host; fi
   [ -z "$is_new" ] || install_drover
   [ "$kind" = image ] || provide_compose

@@ -73,6 +73,14 @@ def test_one_line_leads_to_a_working_cluster_and_ui(release, debian, tmp_path):
         assert "0.1.0-1 was reinstalled" in installer(servers, 1, "--package /root/broken.deb").stderr
         assert servers.shell(1, "docker service ls --format {{.Replicas}}") == "1/1"
 
+        # The host forbids restarts by packages, has a dead apt source, and has the marker of an interrupted run.
+        servers.shell(1, "install /dev/stdin /usr/sbin/policy-rc.d", input="#!/bin/sh\nexit 101\n")
+        servers.shell(1, f"echo deb {URL}/gone {debian} main >/etc/apt/sources.list.d/gone.list; "
+                         "touch /var/cache/drover/installing /var/lib/drover/before-upgrade/stale")
+        failed = installer(servers, 1, "--package /root/broken.deb").stderr
+        assert "0.1.0-1 was reinstalled" in failed and "not part of a signed release" in failed
+        assert not (servers.root(1) / "var/lib/drover/before-upgrade/stale").exists()
+
 
 def test_the_package_works_on_the_next_debian(release, tmp_path):
     """Its systemd does not start on a machine with cgroup v1, so the test starts the daemons."""
@@ -112,6 +120,8 @@ def test_a_bad_download_changes_nothing(servers):
         done = one_line(servers, 1)
         (offered / name).write_bytes(original)
         assert done.returncode == 1 and text in done.stderr, done.stderr
+    shutil.copy(offered / DEB, offered / "unlisted.deb")
+    assert "does not list unlisted.deb" in one_line(servers, 1, f"--package {URL}/v0.1.0/unlisted.deb").stderr
     offered.with_name("v0.1.1").symlink_to(offered)
     assert "is version 0.1.0-1, not 0.1.1" in one_line(servers, 1, "--version 0.1.1").stderr
     assert "cannot download SHA256SUMS" in one_line(servers, 1, "--version 9.9.9").stderr
@@ -126,6 +136,8 @@ def test_an_unsuitable_host_is_not_changed(servers):
         ("usr/local/bin/getconf", "#!/bin/sh\necho glibc 2.31", "needs glibc 2.34 or later"),
         ("usr/local/bin/getconf", "#!/bin/sh\nexit 1", "needs glibc 2.34 or later"),
         ("usr/local/bin/dpkg", "#!/bin/sh\necho riscv64", "the release has no deb for"),
+        ("usr/local/bin/dpkg-query", '#!/bin/sh\n[ "$3" != podman-docker ] || echo installed 4',
+         "podman-docker conflicts"),
         ("usr/lib/os-release", "ID=arch", "no package for this distribution (arch)"),
     ]:
         file = servers.root(1) / path
