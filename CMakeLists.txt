@@ -153,7 +153,12 @@ function(drover_tests folder library)
   cmake_path(GET folder FILENAME name)
   drover_sources(sources test/${folder} test_*.cc ${TESTS_WITHOUT})
   add_executable(drover-${name}-tests ${sources} ${TESTS_SOURCES})
-  drover_precompile(drover-${name}-tests)
+  if(CMAKE_CROSSCOMPILING)
+    # The libraries are those of the release. Optimizing the tests would take longer than running them.
+    target_compile_options(drover-${name}-tests PRIVATE -O0)
+  else()
+    drover_precompile(drover-${name}-tests)
+  endif()
   target_include_directories(drover-${name}-tests SYSTEM PRIVATE ${RapidJSON_INCLUDE_DIRS})
   # Those of formats read what earlier versions wrote (test/golden).
   target_compile_definitions(drover-${name}-tests

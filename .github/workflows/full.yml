@@ -11,7 +11,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        part: [gate, static, sanitizers, random, current-1, current-2, current-3, current-4, legacy-1, legacy-2, legacy-3,
+        part: [gate, static, sanitizers, arm64, random, current-1, current-2, current-3, current-4, legacy-1, legacy-2, legacy-3,
                operator, manual, install, vm, fresh]
     uses: ./.github/workflows/part.yml
     with:
