@@ -40,6 +40,8 @@ start_docker() { systemctl -q is-active docker || quietly "cannot start Docker E
 is_listening() { grep -qsE "^ *[0-9]+: [0-9A-F]+:$1 [0:]+ 0A" /proc/net/tcp /proc/net/tcp6; } # a TCP port, in hexadecimal
 # A removed .deb counts too: purging it later would delete the state and settings of another kind.
 has_package() { [ -e /var/lib/dpkg/info/drover.list ] || [ -e /usr/sbin/droverd ]; }
+# launch start|restart: a droverd that failed meanwhile may have used up systemd's limit of starts.
+launch() { systemctl reset-failed droverd 2>/dev/null || true; systemctl "$1" droverd; }
 main_pid() { systemctl show -p MainPID --value droverd; }
 swarm_state() { cluster info --format '{{.Swarm.LocalNodeState}}' 2>/dev/null || true; }
 
@@ -386,7 +388,7 @@ install_archive() {
   cp "$work/files" "$manifest"
   [ -n "$installed" ] || systemctl enable droverd || return
   [ -e "$config" ] || install -D -m 644 "${manifest%/*}/droverd.yml" "$config"
-  systemctl daemon-reload && systemctl restart droverd
+  systemctl daemon-reload && launch restart
 }
 
 remove_archive() {
@@ -439,7 +441,7 @@ runs_after_installing() {
   before=$(main_pid) action=start
   "install_$kind" "$1" >"$work/log" 2>&1 </dev/null || return
   [ "$(main_pid)" != "$before" ] || action=restart
-  systemctl $action droverd 2>/dev/null && retry 15 responds
+  launch $action 2>/dev/null && retry 15 responds
 }
 
 # $broken exists until an installation works. While droverd is down after one, the copy of the state from before it is kept.
@@ -485,8 +487,7 @@ write_settings() {
   ! systemctl restart droverd 2>/dev/null || return 0
   journalctl -q -u droverd -n 10 -o cat >&2
   cat "$work/previous" >"$config"
-  systemctl reset-failed droverd
-  systemctl restart droverd || true
+  launch restart || true
   fail "droverd does not start with these settings; the earlier ones were restored"
 }
 
