@@ -31,7 +31,7 @@ END
 }
 
 say() { echo "$host: $*" >&2; }
-fail() { say "error: $*" && exit 1; }
+fail() { say "error: $*" && has_failed=1 && exit 1; }
 changed() { say "$*" && has_changed=1; }
 has() { command -v "$1" >/dev/null; }
 cluster() { docker -H "$socket" "$@"; }
@@ -288,7 +288,7 @@ prepare_host() {
   has dehydrated || "add_$manager" dehydrated >/dev/null 2>&1 ||
     say "warning: Let's Encrypt needs dehydrated; enable EPEL, and install it"
   # droverd runs its own HAProxy.
-  case " $* " in *" haproxy "*) systemctl -q disable --now haproxy 2>/dev/null ;; esac
+  case " $* " in *" haproxy "*) systemctl -q disable --now haproxy 2>/dev/null || say "warning: cannot disable haproxy.service" ;; esac
 }
 
 provide_compose() {
@@ -641,6 +641,12 @@ verify() {
   fail "the checks above fail; apply the remedies, and run this again"
 }
 
+finish() {
+  [ $? = 0 ] || [ -n "$has_failed" ] || say "error: the installer ended early; \"sh -x\" shows where"
+  rm -rf "$work"
+  [ -z "$link" ] || show_link
+}
+
 main() {
   release_url=${DROVER_RELEASE_URL:-} release_key=${DROVER_RELEASE_KEY-} own_version=''
   socket=unix:///run/drover/docker.sock config=/etc/drover/droverd.yml state=/var/lib/drover
@@ -648,7 +654,7 @@ main() {
   backup=$state/before-upgrade cache=/var/cache/drover home=/usr/local/lib/drover host=$(uname -n) nl='
 '
   package='' sha256='' version='' init='' joins='' seed='' token_file='' unlock_file='' advertise='' labels=''
-  sources='' settings='' no_docker='' no_web='' dry_run='' print_file='' uninstall='' has_changed=''
+  sources='' settings='' no_docker='' no_web='' dry_run='' print_file='' uninstall='' has_changed='' has_failed=''
   is_new='' kind='' manager='' repository='' uncarried='' link='' is_first='' wants_web=''
   remove_it='run --uninstall and, with apt, "apt-get purge drover" first' unfinished=$cache/first-run broken=$cache/installing
   umask 022
@@ -656,7 +662,7 @@ main() {
   unset DOCKER_HOST DOCKER_CONTEXT DOCKER_CONFIG
   parse "$@"
   work=$(mktemp -d) && file=$work/drover.deb
-  trap 'rm -rf "$work"; [ -z "$link" ] || show_link' EXIT
+  trap finish EXIT
   trap 'exit 1' HUP INT TERM
   check_host
   if [ -n "$uninstall" ]; then
