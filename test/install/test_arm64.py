@@ -1,6 +1,7 @@
-"""The arm64 droverd of a release, under qemu-user, in a lab whose other nodes and all engines are amd64."""
+"""The arm64 files of a release, under qemu-user, in clusters whose other nodes and all engines are amd64."""
 
 import os
+import shutil
 import signal
 import subprocess
 from pathlib import Path
@@ -8,7 +9,7 @@ from pathlib import Path
 import pytest
 
 from release import build_release
-from servers import ROOT, output_of, toolchain, wait_until
+from servers import ROOT, Servers, output_of, toolchain, wait_until
 
 LAB = [ROOT / "contrib/lab", "--name", "arm"]
 RUN = Path("/run/drover-lab/arm")
@@ -66,3 +67,35 @@ def test_both_architectures_share_a_cluster_and_their_state(start):
     wait_until(lambda: all(len(docker(number, "ps", "--quiet").split()) == 2 for number in (1, 2)), 60, every=0.5)
     assert check() == before
     assert docker(1, "secret", "ls", "--format", "{{.Name}}") == "word"
+
+
+def test_one_command_gives_each_architecture_its_package(tmp_path):
+    """server-2 claims to be Rocky Linux on arm64, with stand-ins for uname and dnf, and the glibc of arm64."""
+    release = build_release("amd64", "arm64")
+    output_of([ROOT / "contrib/emulate-arm64"])
+    with Servers("mixed", 2, tmp_path) as servers:
+        servers.use_plugin(release / "drover_0.1.0-1_amd64.deb")
+        servers.shell(2, "apt-get -qq update; apt-get -qq -y --no-install-recommends install docker.io rpm nftables "
+                         "wireguard-tools haproxy")
+        shutil.copytree("/usr/aarch64-linux-gnu/lib", servers.root(2) / "usr/lib/aarch64-linux-gnu", symlinks=True,
+                        ignore=shutil.ignore_patterns("*.a", "libstdc++*", "libgcc*"))
+        servers.shell(2, "ln -s aarch64-linux-gnu/ld-linux-aarch64.so.1 /usr/lib")
+        (servers.root(2) / "usr/lib/os-release").write_text("ID=rocky\nID_LIKE=rhel\n")
+        for name, script in [
+            ("dnf", ":"),
+            ("uname", '[ "$1" != -m ] || exec echo aarch64\nexec /usr/bin/uname "$@"'),
+            ("rpm", '[ "$1" != --upgrade ] || set -- --nodeps --ignorearch "$@"\nexec /usr/bin/rpm "$@"'),
+        ]:
+            servers.shell(2, f"install /dev/stdin /usr/local/bin/{name}", input=f"#!/bin/sh\n{script}\n")
+
+        # Under qemu-user, droverd cannot configure the kernel's network.
+        options = ["--package", release, "--set", "overlay_networks=off"]
+        servers.docker("drover", "node", "init", "root@server-1", "--no-web", *options)
+        servers.docker("context", "use", "drover")
+        servers.docker("drover", "node", "add", "root@server-2", *options)
+        assert servers.states() == {"server-1": "Ready", "server-2": "Ready"}
+        assert servers.shell(1, "dpkg-query -Wf '${Architecture}' drover") == "amd64"
+        assert servers.shell(2, "rpm -q drover") == "drover-0.1.0-1.aarch64"
+        assert "qemu" in servers.shell(2, "readlink /proc/$(systemctl show -p MainPID --value droverd)/exe")
+        upgrade = servers.attempt("docker", "drover", "node", "upgrade", "--package", release)
+        assert upgrade.returncode == 0 and "installing" not in upgrade.stderr, upgrade.stderr
