@@ -14,7 +14,6 @@
 #include "base/carried_program.h"
 #include "base/command.h"
 #include "base/digest.h"
-#include "base/program_version.h"
 #include "base/system_ca.h"
 #include "docker/internal_objects.h"
 
@@ -42,7 +41,13 @@ std::vector<std::string> programsInPath(const std::string& name) {
 
 // Earlier versions fill in sparse files and damage some link targets.
 bool isRecentRestic(const std::string& program) {
-  return base::programVersion({program, "version"}) >= std::array{0, 17, 1};
+  if (::access(program.c_str(), X_OK) != 0) return false;
+  std::istringstream output(base::runCommand({program, "version"}).out);
+  std::string name;
+  std::array<int, 3> version{};
+  char dot = 0;
+  output >> name >> version[0] >> dot >> version[1] >> dot >> version[2];
+  return name == "restic" && version >= std::array{0, 17, 1};
 }
 
 void addProgram(ImageFiles& files, const std::string& name, const std::string& program) {
