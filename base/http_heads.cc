@@ -1,6 +1,8 @@
 #include "base/http_heads.h"
 
 #include <algorithm>
+#include <array>
+#include <charconv>
 #include <chrono>
 #include <ctime>
 
@@ -151,6 +153,14 @@ void appendDate(std::string& out, std::time_t time) {
   number(26, static_cast<unsigned>(clock.minutes().count()));
   number(29, static_cast<unsigned>(clock.seconds().count()));
   out.append(text, sizeof text - 1);
+}
+
+std::string httpChunk(std::string_view bytes) {
+  std::array<char, 16> size{};
+  std::string chunk(size.data(),
+                    std::to_chars(size.data(), size.data() + size.size(), bytes.size(), 16).ptr);
+  chunk.append("\r\n").append(bytes).append("\r\n");
+  return chunk;
 }
 
 std::string_view reasonPhrase(int status) {

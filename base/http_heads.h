@@ -33,6 +33,9 @@ std::string storedHeader(std::string_view head, std::string_view name);
 void appendDate(std::string& out);
 void appendDate(std::string& out, std::time_t time);
 
+// Returns the bytes as a chunk of a chunked body. An empty one ends the body.
+std::string httpChunk(std::string_view bytes);
+
 // The standard reason phrase.
 std::string_view reasonPhrase(int status);
 

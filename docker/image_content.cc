@@ -42,6 +42,10 @@ std::string imageContent(std::string_view inspection) {
   return base::sha256(json.endObject().text()).substr(0, hashDigits);
 }
 
+std::vector<std::string> imageLayers(std::string_view inspection) {
+  return base::texts(base::child(base::parseJson(inspection), "RootFS"), "Layers");
+}
+
 std::string imagePlatform(std::string_view inspection) {
   const rapidjson::Document image = base::parseJson(inspection);
   std::string platform;

@@ -3,10 +3,8 @@
 #include <sys/stat.h>
 
 #include <array>
-#include <cstdio>
 #include <filesystem>
 #include <fstream>
-#include <numeric>
 #include <sstream>
 #include <stdexcept>
 #include <vector>
@@ -15,6 +13,7 @@
 #include "base/command.h"
 #include "base/digest.h"
 #include "base/system_ca.h"
+#include "base/tar.h"
 #include "docker/internal_objects.h"
 
 // See contrib/cmake/volume_program.cmake.
@@ -22,8 +21,6 @@ extern "C" const char droverVolumeProgram[], droverVolumeProgramEnd[];
 
 namespace storage {
 namespace {
-
-constexpr size_t tarBlock = 512;
 
 std::string_view volumeProgram() {
   return {droverVolumeProgram, droverVolumeProgramEnd};
@@ -56,31 +53,6 @@ void addProgram(ImageFiles& files, const std::string& name, const std::string& p
   for (std::string word; output >> word;) {
     if (word.starts_with('/')) files.paths[word] = word;
   }
-}
-
-// In the ustar format of POSIX.
-void appendEntry(std::string& archive, std::string_view path, std::string_view content,
-                 char type = '0') {
-  std::string header(tarBlock, '\0');
-  auto putNumber = [&](size_t at, int digits, size_t value) {
-    std::array<char, 24> text{};
-    std::snprintf(text.data(), text.size(), "%0*zo", digits, value);
-    header.replace(at, digits, text.data(), digits);
-  };
-  if (path.size() > 100) throw std::runtime_error("the path " + std::string(path) + " is too long");
-  path.substr(1).copy(header.data(), 99);
-  putNumber(100, 7, 0755);
-  putNumber(124, 11, content.size());
-  header.replace(148, 9, std::string(8, ' ') + type);
-  header.replace(257, 8,
-                 std::string("ustar\0"
-                             "00",
-                             8));
-  putNumber(148, 6,
-            std::accumulate(header.begin(), header.end(), size_t{0},
-                            [](size_t sum, char c) { return sum + static_cast<uint8_t>(c); }));
-  header[154] = '\0';
-  archive.append(header).append(content).append(-content.size() % tarBlock, '\0');
 }
 
 }  // namespace
@@ -127,17 +99,18 @@ ImageFiles findImageFiles(const std::string& restic) {
 
 std::string imageArchive(const ImageFiles& files) {
   std::string archive;
-  appendEntry(archive, "/data", "", '5');
-  appendEntry(archive, "/drover-volume", volumeProgram());
-  appendEntry(archive, "/etc/passwd", "root:x:0:0::/tmp:/drover-volume\n");  // ssh needs it
+  base::appendTarEntry(archive, "data", "", base::TarHeader::directory);
+  base::appendTarEntry(archive, "drover-volume", volumeProgram());
+  base::appendTarEntry(archive, "etc/passwd", "root:x:0:0::/tmp:/drover-volume\n");  // ssh needs it
   for (const auto& [name, path] : files.paths) {
     std::string content(std::filesystem::file_size(path), '\0');
     if (!std::ifstream(path, std::ios::binary)
              .read(content.data(), static_cast<std::streamsize>(content.size())))
       throw std::runtime_error("cannot read " + path);
-    appendEntry(archive, name, content);
+    base::appendTarEntry(archive, name.substr(1), content);
   }
-  return archive.append(2 * tarBlock, '\0');
+  base::appendTarEnd(archive);
+  return archive;
 }
 
 }  // namespace storage

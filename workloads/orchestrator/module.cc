@@ -28,12 +28,13 @@ Module::Module(catalog::Context& c, scheduler::Module& placement, volumes::Modul
     : catchUp({c, c.causality, [&c] { return c.publisher.published(); },
                [&c] { return c.publisher.imagesPublished(); }}),
       images(
-          c.loop, c.engine, c.nodes, c.causality, c.locator, c.log,
+          c.loop, c.engine, c.nodes, c.causality, c.locator, c.publisher.images(), c.records, c.log,
           [&c] {
             c.publisher.imagesChanged();
             return c.publisher.published();
           },
           [this](cluster::Node source) { return catchUp.with({std::move(source)}); }),
+      layerExports(c.loop, c.engine, stateDir),
       names(c.loop, c.nodeClient, c.nodes, c.claims, c.locator, c.index, placement.scheduler,
             c.log),
       nameConflicts(c.loop, c.nodeClient, c.nodes, c.index, c.restrictions, c.log),
@@ -86,6 +87,18 @@ Module::Module(catalog::Context& c, scheduler::Module& placement, volumes::Modul
       });
   c.routes.addForNodes("POST", "/drover/v1/images/fetch",
                        [this](const auto& request) { return images.fetch(request.body); });
+  c.routes.addForNodes("POST", ImageTransfer::pulledRoute, [this](const auto& request) {
+    images.pulled(std::string(base::text(base::parseJson(request.body), "image")));
+    return std::string("{}");
+  });
+  c.routes.addForNodes("POST", LayerExports::route,
+                       [this](const auto& request) { return layerExports.create(request.body); });
+  c.routes.addForNodes("GET", "/drover/v1/images/exports/{id}", [this](const auto& request) {
+    auto number = [&](const char* name) {
+      return static_cast<uint64_t>(request.query.number(name).value_or(-1));
+    };
+    return layerExports.read(request.object, {number("offset"), number("length")});
+  });
   // Nodes of earlier releases use this route, and promise to move only labeled containers.
   c.routes.addForNodes("POST", "/drover/v1/rebalance",
                        [this](const auto&) { return rebalancing.runHere({}); });

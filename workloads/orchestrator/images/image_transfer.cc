@@ -3,41 +3,22 @@
 #include "base/api_error.h"
 #include "base/fault.h"
 #include "base/json.h"
+#include "base/scope_guard.h"
 #include "base/transfer.h"
-#include "base/url.h"
-#include "docker/heads.h"
 #include "docker/image_reference.h"
+#include "workloads/orchestrator/images/image_streams.h"
 
 namespace orchestrator {
 namespace {
 
-constexpr size_t maxAnswer = 1024 * 1024;
 constexpr base::milliseconds transferTimeout(3600 * 1000);
 constexpr size_t maxFetched = 1'000;
-
-// The rest of an answer that was begun.
-base::Task<std::string> restOf(base::HttpConnection& connection) {
-  std::string body;
-  connection.reader.collectInto(&body);
-  for (;;) {
-    size_t used = connection.reader.feedBody(connection.rest);
-    connection.rest.erase(0, used);
-    if (connection.reader.bodyDone()) co_return body;
-    if (body.size() > maxAnswer) throw base::StreamError("response too large");
-    co_await connection.stream->readable();
-    std::span<char> buffer = connection.stream->loop().scratch();
-    std::optional<size_t> got = connection.stream->tryRead(buffer);
-    if (!got) continue;
-    if (*got == 0 && !connection.reader.endOfStream())
-      throw base::StreamError("connection closed in the middle of the response");
-    connection.rest.assign(buffer.data(), *got);
-  }
-}
 
 }  // namespace
 
 ImageTransfer::ImageTransfer(base::Loop& loop, docker::Engine& engine, const cluster::Nodes& nodes,
                              const cluster::Causality& causality, const catalog::Locator& locator,
+                             const catalog::InspectedImages& ours, cluster::Records& records,
                              base::Log& log, std::function<base::Task<>()> publishImages,
                              std::function<base::Task<>(cluster::Node)> catchUpWith)
     : loop_(loop),
@@ -45,6 +26,8 @@ ImageTransfer::ImageTransfer(base::Loop& loop, docker::Engine& engine, const clu
       nodes_(nodes),
       causality_(causality),
       locator_(locator),
+      layers_(engine, ours),
+      records_(records),
       log_(log),
       publishImages_(std::move(publishImages)),
       catchUpWith_(std::move(catchUpWith)),
@@ -86,48 +69,72 @@ base::Task<> ImageTransfer::run(std::string image, cluster::Node from,
     if (fetched_.size() >= maxFetched) fetched_.clear();
     fetched_[docker::listedImageName(image)] = std::move(meant);
   }
+  base::Scope reporting(base::tellFaults(log_, "image transfers"));
+  reporting.spawn(publishProgress(image, from.name, *transfer));
   try {
-    co_await pipe(image, from);
+    co_await load(image, from, *transfer);
     // The copy may have another ID here, which only its record reveals.
     co_await publishImages_();
-    log_.info("image fetched", {{"image", image}, {"from", from.name}});
+    listener_(image, false);
+    log_.info("image fetched", {{"image", image},
+                                {"from", from.name},
+                                {"bytes", std::to_string(transfer->progress.bytes)}});
   } catch (const std::exception& failed) {
     transfer->fault = "image " + image + " from node " + from.name + ": " + failed.what();
     log_.warn("failed to fetch image", {{"image", image}, {"reason", transfer->fault}});
   }
+  reporting.cancelAll();
+  records_.erase(transferRecordOf(image));
   transfer->done = true;
   running_.erase(image);
   transfer->ended.fire();
 }
 
-base::Task<> ImageTransfer::pipe(std::string image, cluster::Node from) {
-  std::unique_ptr<base::HttpConnection> source = co_await from.http->connect(true);
-  std::string question = "GET /images/get?names=" + base::encodeQueryValue(image) +
-                         " HTTP/1.1\r\nHost: docker\r\n\r\n";
-  co_await source->stream->write(question);
-  co_await source->readHead(false);
-  if (source->reader.head().status() != 200) {
-    std::string body = co_await restOf(*source);
-    throw base::StreamError(docker::errorMessage(body));
+base::Task<> ImageTransfer::publishProgress(std::string image, std::string source,
+                                            const Transfer& transfer) {
+  for (;;) {
+    co_await base::sleepFor(loop_, std::chrono::seconds(1));
+    TransferProgress progress = transfer.progress;
+    if (transfer.source) progress.bytes = transfer.source->bytesRead();
+    records_.put(transferRecordOf(image), encodeTransfer(source, progress));
   }
+}
+
+base::Task<> ImageTransfer::load(std::string image, cluster::Node from, Transfer& transfer) {
+  try {
+    const bool isLoaded = co_await layers_.fetch(*from.http, image, transfer.progress);
+    if (isLoaded) co_return;
+  } catch (const std::exception& error) {
+    log_.info("fetching the whole image instead of its missing layers",
+              {{"image", image}, {"from", from.name}, {"reason", error.what()}});
+  }
+  transfer.progress = {};
+  co_await pipe(std::move(image), std::move(from), transfer);
+}
+
+base::Task<> ImageTransfer::pipe(std::string image, cluster::Node from, Transfer& transfer) {
+  const HttpConnectionPtr source = co_await beginImageSave(*from.http, std::move(image));
   if (source->reader.framing() != base::Framing::chunked)
     throw base::StreamError("the image response is not chunked");
+  transfer.source = source->stream.get();
+  const base::ScopeGuard detach([&transfer] {
+    transfer.progress.bytes = std::exchange(transfer.source, nullptr)->bytesRead();
+  });
+  const HttpConnectionPtr sink = co_await beginImageLoad(engine_);
+  const std::string first = source->rest.substr(0, source->reader.feedBody(source->rest));
+  source->rest.erase(0, first.size());
+  co_await sink->stream->write(first);
+  base::Transfer copy(*source->stream, *sink->stream);
+  co_await copy.body(source->reader, source->rest);
+  co_await finishImageLoad(*sink);
+}
 
-  std::unique_ptr<base::HttpConnection> sink = co_await engine_.connect(true);
-  std::string head =
-      "POST /images/load?quiet=1 HTTP/1.1\r\nHost: docker\r\nContent-Type: application/x-tar\r\n"
-      "Transfer-Encoding: chunked\r\n\r\n";
-  size_t used = source->reader.feedBody(source->rest);
-  head.append(source->rest, 0, used);
-  source->rest.erase(0, used);
-  co_await sink->stream->write(head);
-  base::Transfer transfer(*source->stream, *sink->stream);
-  co_await transfer.body(source->reader, source->rest);
-  co_await sink->readHead(false);
-  int status = sink->reader.head().status();
-  std::string said = co_await restOf(*sink);
-  std::string wrong = status == 200 ? docker::progressError(said) : docker::errorMessage(said);
-  if (!wrong.empty()) throw base::StreamError(wrong);
+// A node that does not learn of the pull treats the image as a user's.
+base::Task<> ImageTransfer::reportPull(std::string image, cluster::Node node) {
+  if (node.self) co_return pulled(image);
+  std::string request = base::JsonWriter().object().member("image", image).endObject().text();
+  co_await catalog::postToPeer(causality_, std::move(node), pulledRoute, std::move(request),
+                               catalog::lookupTimeout);
 }
 
 base::Task<> ImageTransfer::send(std::string image, cluster::Node from, cluster::Node to) {

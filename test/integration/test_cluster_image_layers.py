@@ -1,0 +1,93 @@
+"""Only the layers that a node lacks are sent to it, between every pair of image stores."""
+
+import os
+
+import pytest
+
+from harness import toolchain
+from harness.cluster import Lab, clustered
+from harness.images import build, layers, run_printing
+
+BASE_BYTES = 3_000_000
+STORES = ["classic", "containerd", "20.10"]
+
+
+def received(node, image):
+    """Returns the size of the last transfer of the image to this node."""
+    return [int(each["bytes"]) for each in node.log_records() if each.get("image") == image and "bytes" in each][-1]
+
+
+def build_base(node, name, directory):
+    (directory / "random").write_bytes(os.urandom(BASE_BYTES))
+    # Engine 28's containerd store does not pull a layer that it has unpacked before, and then cannot inspect the image.
+    (directory / "Dockerfile").write_text("FROM scratch\nCOPY random /\nCOPY --from=busybox /bin /bin\n")
+    node.docker("build", "--tag", name, directory, env={"DOCKER_BUILDKIT": "0"})
+
+
+def check_is_complete(node, image, word):
+    """The image must not depend on the one whose layers it shares."""
+    archive = node.direct.cli("save", image).stdout
+    assert len(archive) > BASE_BYTES
+    node.direct.docker("rmi", image)
+    node.direct.docker("image", "prune", "--force")
+    node.direct.docker("load", input=archive)
+    assert node.direct.docker("run", "--rm", image) == word
+
+
+@pytest.mark.parametrize("store", STORES)
+def test_a_change_sends_only_its_layer(cluster, store, tmp_path):
+    source = cluster[STORES.index(store)]
+    build_base(source, f"base:{store}", tmp_path)
+    first, second = f"first:{store}", f"second:{store}"
+    build(source, first, "one", f"base:{store}")
+    build(source, second, "two", f"base:{store}")
+    for target in set(cluster) - {source}:
+        assert run_printing(source, target, first) == "one" and received(target, first) > BASE_BYTES
+        assert run_printing(source, target, second) == "two" and received(target, second) < 50_000
+        assert layers(target, second) == layers(source, second)
+        target.direct.docker("rmi", first)
+        check_is_complete(target, second, "two")
+
+
+def test_layers_that_were_pulled_count(cluster, tmp_path):
+    """A registry compresses them, so the containerd store has them under other digests than the sender."""
+    source, target = cluster[:2]
+    name = f"{source.host.address}:5000/pulled:1"
+    build_base(source, name, tmp_path)
+    source.direct.docker("push", name)
+    target.direct.docker("pull", name)
+    build(source, "on-pulled:1", "three", name)
+    assert run_printing(source, target, "on-pulled:1") == "three" and received(target, "on-pulled:1") < 50_000
+    target.direct.docker("rmi", name)
+    check_is_complete(target, "on-pulled:1", "three")
+
+
+@pytest.mark.parametrize("store", STORES)
+def test_a_layer_that_occurs_twice_arrives(cluster, store, tmp_path):
+    source = cluster[STORES.index(store)]
+    (tmp_path / "v").write_text(store)
+    for name, lines in [("once", "COPY v /\n"), ("twice", "COPY v /\nRUN echo other >/v\nCOPY v /\n")]:
+        (tmp_path / "Dockerfile").write_text(f"FROM busybox\n{lines}CMD cat /v\n")
+        source.docker("build", "--tag", f"{name}:{store}", tmp_path, env={"DOCKER_BUILDKIT": "0"})
+        for target in cluster:
+            assert run_printing(source, target, f"{name}:{store}") == store
+
+
+@pytest.mark.current_docker
+def test_two_containerd_stores_keep_the_id(lab, workdir, config_dir, tmp_path):
+    own = Lab(f"{lab.name}c", 2)
+    own.engines = toolchain.lab_options(containerd_store=True)
+    own.up()
+    try:
+        with clustered(own, workdir, config_dir) as (source, target):
+            (tmp_path / "random").write_bytes(os.urandom(BASE_BYTES))
+            (tmp_path / "Dockerfile").write_text("FROM busybox\nCOPY random /\nCOPY v /\nCMD cat /v\n")
+            for word in ("one", "two"):
+                (tmp_path / "v").write_text(word)
+                source.docker("build", "--tag", "app:1", tmp_path)
+                assert run_printing(source, target, "app:1") == word
+            assert received(target, "app:1") < 50_000
+            assert len({each.direct.get("/images/app:1/json").json()["Id"] for each in (source, target)}) == 1
+            check_is_complete(target, "app:1", "two")
+    finally:
+        own.down()
