@@ -21,7 +21,7 @@ usage: sudo sh install.sh [OPTION]...
 --label KEY=VALUE       a label for this node (repeatable)
 --set KEY=VALUE         a setting for /etc/drover/droverd.yml, in YAML (repeatable)
 --unlock-key-file FILE  the file with the unlock key, if the cluster uses autolock
---no-docker             install neither Docker Engine nor Compose
+--no-docker             do not install Docker Engine, Compose or Buildx
 --dry-run               run the checks, and change nothing
 --print-file            print the name of the release's file for this host, and change nothing
 --uninstall             remove drover; Docker, the containers and /var/lib/drover stay
@@ -258,8 +258,16 @@ conflicts() { fail "$1 conflicts with Docker's packages; remove it first, or ins
 check_conflicts_deb() { for each in podman-docker containerd.io docker-ce-cli; do ! has_deb $each || conflicts $each; done; }
 check_conflicts_rpm() { for each in podman-docker runc; do ! rpm -q $each >/dev/null || conflicts $each; done; }
 
+# By default, the engine never rotates the logs of containers.
+limit_logs() {
+  [ ! -e /etc/docker/daemon.json ] && [ ! -L /etc/docker/daemon.json ] || return 0
+  echo '{"log-driver": "json-file", "log-opts": {"max-size": "20m", "max-file": "5"}}' >"$work/daemon.json"
+  quietly "cannot write /etc/docker/daemon.json" install -D -m 644 "$work/daemon.json" /etc/docker/daemon.json
+}
+
 install_docker() {
   changed "installing Docker Engine"
+  limit_logs # Debian's package starts the engine
   if [ "$manager" = rpm ]; then
     say "adding Docker's repository"
     get "https://download.docker.com/linux/$repository/docker-ce.repo" /etc/yum.repos.d/docker-ce.repo
@@ -291,15 +299,20 @@ prepare_host() {
   case " $* " in *" haproxy "*) systemctl -q disable --now haproxy 2>/dev/null || say "warning: cannot disable haproxy.service" ;; esac
 }
 
-provide_compose() {
-  [ -z "$no_docker" ] && ! docker compose version >/dev/null 2>&1 || return 0
+# provide_plugin NAME VERSIONS WARNING: VERSIONS is a pattern for those of apt's versions that are recent enough.
+provide_plugin() {
+  [ -z "$no_docker" ] && ! docker "$1" version >/dev/null 2>&1 || return 0
   has_changed=1
-  mkdir -p "${compose%/*}"
-  for each in /usr/libexec/drover/docker-compose /usr/local/libexec/drover/docker-compose; do
-    [ ! -x $each ] || { ln -sf $each "$compose" && return; }
+  mkdir -p "$plugins"
+  for each in /usr/libexec/drover /usr/local/libexec/drover; do
+    [ ! -x "$each/docker-$1" ] || { ln -sf "$each/docker-$1" "$plugins/docker-$1" && return; }
   done
-  install_compose >"$work/log" 2>&1 ||
-    say "warning: cannot install Compose 2; only docker drover stack and app need it"
+  install_plugin "docker-$1" "$2" >"$work/log" 2>&1 || say "warning: $3"
+}
+
+provide_plugins() {
+  provide_plugin compose '[2-9]' "cannot install Compose 2; only docker drover stack and app need it"
+  provide_plugin buildx '[0-9]' "cannot install Buildx; only builds need it"
 }
 
 url_of_deb() { echo "$(sed -n 's/^VERSION_CODENAME=//p' /etc/os-release)/drover_$version-1$suffix"; }
@@ -326,18 +339,19 @@ read_deb() {
   quietly "the package does not fit this release of the distribution" apt_get --simulate --allow-downgrades install "$file"
 }
 
-# Such a package has no Compose. Debian 12 has only Compose 1, so the program comes from Debian 13.
-install_compose() {
+# Such a package has neither Compose nor Buildx. Debian 12 has only Compose 1, so the programs come from Debian 13.
+install_plugin() {
+  plugin=$1
   update_lists
-  ! apt-cache policy docker-compose | grep -qE 'Candidate: [2-9]' || { add_deb docker-compose; return; }
+  ! apt-cache policy "$plugin" | grep -qE "Candidate: $2" || { add_deb "$plugin"; return; }
   # shellcheck disable=SC2016  # for apt
   mirror=$(apt-get indextargets --format '$(REPO_URI)' 'Created-By: Packages' 'Origin: Debian' | grep -v security | head -n 1)
   mkdir -p "$work/apt/lists/partial" && : >"$work/apt/status"
   echo "deb [signed-by=/usr/share/keyrings/debian-archive-keyring.gpg] $mirror trixie main" >"$work/apt/list"
   set -- -o Dir::Etc::SourceList="$work/apt/list" -o Dir::Etc::SourceParts=- -o Dir::State="$work/apt" \
     -o Dir::State::Status="$work/apt/status" -o Dir::Cache="$work/apt" -o Acquire::Languages=none
-  (cd "$work/apt" && apt_get "$@" update && apt_get "$@" download docker-compose && dpkg -x ./*.deb .) &&
-    install "$work/apt/usr/libexec/docker/cli-plugins/docker-compose" "$compose"
+  (cd "$work/apt" && apt_get "$@" update && apt_get "$@" download "$plugin" && dpkg -x "./$plugin"_*.deb .) &&
+    install "$work/apt/usr/libexec/docker/cli-plugins/$plugin" "$plugins/$plugin"
 }
 
 # dnf neither reinstalls nor downgrades with the command that installs.
@@ -614,7 +628,8 @@ remove() {
   changed "removing drover"
   quietly "cannot remove drover" "remove_$kind"
   rm -f "$kept" "$broken"
-  [ -e "$compose" ] || rm -f "$compose" # a link to the one in the package
+  # Links to the programs in the package.
+  for each in "$plugins/docker-compose" "$plugins/docker-buildx"; do [ -e "$each" ] || rm -f "$each"; done
   for each in root ${SUDO_USER:-}; do runuser -u "$each" -- docker context rm -f drover >/dev/null 2>&1 || true; done
 }
 
@@ -650,7 +665,7 @@ finish() {
 main() {
   release_url=${DROVER_RELEASE_URL:-} release_key=${DROVER_RELEASE_KEY-} own_version=''
   socket=unix:///run/drover/docker.sock config=/etc/drover/droverd.yml state=/var/lib/drover
-  manifest=/usr/local/share/drover/files compose=/usr/local/lib/docker/cli-plugins/docker-compose
+  manifest=/usr/local/share/drover/files plugins=/usr/local/lib/docker/cli-plugins
   backup=$state/before-upgrade cache=/var/cache/drover home=/usr/local/lib/drover host=$(uname -n) nl='
 '
   package='' sha256='' version='' init='' joins='' seed='' token_file='' unlock_file='' advertise='' labels=''
@@ -681,7 +696,7 @@ main() {
   [ -z "$is_first" ] || [ -z "$init" ] || install -D /dev/null "$unfinished"
   if [ "$kind" = image ]; then start_docker; else prepare_host; fi
   [ -z "$is_new" ] || install_drover
-  [ "$kind" = image ] || provide_compose
+  [ "$kind" = image ] || provide_plugins
   write_settings
   start_droverd
   open_ports

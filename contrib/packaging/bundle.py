@@ -22,7 +22,8 @@ HOST_LIBRARY = re.compile(r"(ld-linux.*|lib(c|crypt|dl|m|pthread|resolv|rt|util)
 DYNAMIC_PROGRAMS = {"usr/sbin/droverd": "$ORIGIN/../libexec/drover/lib",
                     "usr/libexec/drover/drover-signin": "$ORIGIN/lib", "usr/libexec/drover/haproxy": "$ORIGIN/lib"}
 CARRIED_PROGRAMS = {"restic": "usr/bin/restic", "wireguard-go": "usr/bin/wireguard-go",
-                    "docker-compose": "usr/libexec/docker/cli-plugins/docker-compose"}
+                    "docker-compose": "usr/libexec/docker/cli-plugins/docker-compose",
+                    "docker-buildx": "usr/libexec/docker/cli-plugins/docker-buildx"}
 # These are compiled into droverd's helpers and the plugin.
 STATIC_PACKAGES = ("libc6", "libstdc++6", "libcli11-dev", "rapidjson-dev", "libxxhash0")
 

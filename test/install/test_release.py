@@ -11,6 +11,7 @@ from servers import ROOT, Servers, build_package, output_of, repack, wait_until
 
 ONE_LINE = re.search(r"^curl .*install\.sh.*$", (ROOT / "README.md").read_text(), re.M)[0]
 DEB, RPM, ARCHIVE = "drover_0.1.0-1_amd64.deb", "drover-0.1.0-1.x86_64.rpm", "drover_0.1.0_linux_amd64.tar.gz"
+PLUGINS = "/usr/local/lib/docker/cli-plugins"
 STACK = """services: {web: {image: busybox, init: true, command: httpd -f -h /etc,
                        labels: {io.drover.lb.web.host: web.test, io.drover.lb.web.port: 80}}}"""
 # A stand-in for dnf, which records its arguments. The programs come from Debian's packages.
@@ -65,6 +66,11 @@ def test_one_line_leads_to_a_working_cluster_and_ui(release, debian, tmp_path):
         use_the_cluster(servers, 1)
         assert "failure" not in servers.shell(1, "docker drover doctor")
         succeeds(servers.attempt("ssh", "admin@server-1", "docker compose version"))
+        succeeds(servers.attempt("ssh", "admin@server-1", "docker buildx version"))
+        assert servers.shell(1, f"readlink {PLUGINS}/docker-buildx") == "/usr/libexec/drover/docker-buildx"
+        assert (servers.root(1) / "usr/share/doc/drover/licenses/docker-buildx").exists()
+        logging = servers.shell(1, "docker inspect -f '{{json .HostConfig.LogConfig}}' $(docker create busybox true)")
+        assert json.loads(logging) == {"Type": "json-file", "Config": {"max-size": "20m", "max-file": "5"}}
 
         again = succeeds(one_line(servers, 1))
         assert "ready (unchanged)" in again.stderr and again.stdout == ""
@@ -183,6 +189,8 @@ def test_each_host_gets_its_own_file_of_the_release(servers, release):
     servers.docker("drover", "node", "remove", "server-2", "--force")
     succeeds(installer(servers, 2, "--uninstall"))
     assert servers.shell(2, "find /usr/sbin /usr/libexec -name '*drover*'; pgrep -x droverd || true") == ""
+    assert servers.shell(2, f"ls {PLUGINS}") == ""
+    assert not (servers.root(2) / "etc/docker/daemon.json").exists()  # the installer did not install this engine
 
 
 def test_the_archive_serves_other_distributions(servers):
@@ -195,7 +203,8 @@ def test_the_archive_serves_other_distributions(servers):
     assert "installed as a package" in installer(servers, 3, f"--package {URL}/v0.1.0/{ARCHIVE}").stderr
     assert "ready (unchanged)" in succeeds(installer(servers, 2, "--version 0.1.0")).stderr
     # /usr/local has no room for a second copy, and the marker of an interrupted run asks for one.
-    servers.shell(2, "mkdir /root/small; mount -t tmpfs -o size=200m tmpfs /root/small; "
+    megabytes = int(servers.shell(2, "du -sm --apparent-size /usr/local").split()[0]) + 50
+    servers.shell(2, f"mkdir /root/small; mount -t tmpfs -o size={megabytes}m tmpfs /root/small; "
                      "cp -a /usr/local/. /root/small; mount --bind /root/small /usr/local; "
                      "touch /var/cache/drover/installing")
     assert "No space left" in installer(servers, 2, "--version 0.1.0").stderr
@@ -204,6 +213,7 @@ def test_the_archive_serves_other_distributions(servers):
     servers.shell(2, "docker swarm leave --force")
     succeeds(installer(servers, 2, "--uninstall"))
     assert servers.shell(2, "find /usr/local -ipath '*drover*' ! -type d; pgrep -x droverd || true") == ""
+    assert servers.shell(2, f"ls {PLUGINS}") == ""
 
 
 def test_a_root_with_nothing_but_the_oldest_glibc_runs_a_container(servers, release, tmp_path):
@@ -218,6 +228,7 @@ def test_a_root_with_nothing_but_the_oldest_glibc_runs_a_container(servers, rele
     assert "2.34" in servers.shell(3, "chroot /old /lib64/libc.so.6")
     assert "unknown operation" in servers.shell(3, "chroot /old /libexec/drover/drover-signin </dev/null")
     assert "Compose" in servers.shell(3, "chroot /old /libexec/drover/docker-compose version")
+    assert "--metadata-file" in servers.shell(3, "chroot /old /libexec/drover/docker-buildx bake --help")
     assert "restic" in servers.shell(3, "chroot /old /libexec/drover/restic version")
     servers.shell(3, "systemctl stop droverd; systemd-run --unit old chroot /old /sbin/droverd "
                      "--engine unix:///engine/docker.sock --listen unix:///drover.sock --state-dir /state")
