@@ -176,8 +176,8 @@ endfunction()
 
 # These rooms wait for engines and people, not for the CPU. Optimized for size, their code is a third
 # smaller and compiles in three quarters of the time.
-set(DROVER_SMALL_ROOMS alerts api apps cli diagnosis hooks orchestrator pools providers signin storage
-                       templates verifier volumes zones)
+set(DROVER_SMALL_ROOMS alerts api apps cleanup cli diagnosis hooks orchestrator pools providers rollouts
+                       signin storage templates verifier volumes zones)
 
 # A library for each room, of all sources in its folder and below, which links the rooms that it may
 # use, and an executable of its tests. A room is named after the last part of its path. WITHOUT lists
@@ -256,6 +256,8 @@ include(merge_image)
 drover_room(workloads/apps USES services hooks templates
             WITH PkgConfig::RE2 drover-shipped-files drover-merge-image
             WITHOUT templates LAYERS merge model tools .)
+drover_room(workloads/rollouts USES apps)
+drover_room(operations/cleanup USES apps)
 include(probe_image)
 drover_room(operations/diagnosis USES services storage WITH PkgConfig::RE2 drover-probe-image)
 drover_room(proxy USES all

@@ -160,11 +160,12 @@ struct SandboxQuota {
 
 // These are limits of the process, like that on descriptors.
 SandboxQuota& quotaOf(SandboxQueue queue) {
-  static std::array<SandboxQuota, 5> quotas{{{"Compose commands", Semaphore(4)},
+  static std::array<SandboxQuota, 6> quotas{{{"Compose commands", Semaphore(4)},
                                              {"Git commands", Semaphore(4)},
                                              {"sign-ins", Semaphore(3)},
                                              {"provider calls", Semaphore(4)},
-                                             {"slow provider calls", Semaphore(4)}}};
+                                             {"slow provider calls", Semaphore(4)},
+                                             {"builds", Semaphore(1)}}};
   return quotas.at(static_cast<size_t>(queue));
 }
 
@@ -182,8 +183,15 @@ SandboxDirectory::SandboxDirectory(const std::string& parent, uid_t user)
 }
 
 SandboxDirectory::~SandboxDirectory() {
-  std::error_code ignored;
-  std::filesystem::remove_all(path_, ignored);
+  std::error_code error;
+  std::filesystem::remove_all(path_, error);
+  if (!error) return;
+  // The program has created private directories, and droverd cannot override permissions.
+  for (std::filesystem::recursive_directory_iterator each(path_, error), end; !error && each != end;
+       each.increment(error)) {
+    if (::lchown(each->path().c_str(), ::geteuid(), ::getegid()) != 0) return;
+  }
+  std::filesystem::remove_all(path_, error);
 }
 
 std::string SandboxDirectory::write(const std::string& name, std::string_view content) const {
@@ -215,7 +223,10 @@ Task<CommandResult> runSandboxed(Loop& loop, const SandboxDirectory& directory,
   const std::string workingDirectory = directory.path() + "/" + command.workingDirectory;
   std::vector<char*> arguments = pointersTo(command.words);
   std::vector<char*> environment = pointersTo(command.environment);
-  SandboxedChild child({{in.get(), out.get(), err.get()},
+  const auto streamFor = [&](const Fd& own) {
+    return command.output < 0 ? own.get() : command.output;
+  };
+  SandboxedChild child({{in.get(), streamFor(out), streamFor(err)},
                         program.get(),
                         rules.get(),
                         workingDirectory.c_str(),

@@ -40,7 +40,7 @@ class SandboxDirectory {
 };
 
 // Each has its own quota of programs, so that one that hangs delays no other.
-enum class SandboxQueue : uint8_t { compose, git, signIn, provider, slowProvider };
+enum class SandboxQueue : uint8_t { compose, git, signIn, provider, slowProvider, build };
 
 struct SandboxedCommand {
   std::vector<std::string> words;             // the first is the absolute path of the program
@@ -54,6 +54,7 @@ struct SandboxedCommand {
   milliseconds timeout{10'000};
   size_t maxFileBytes = size_t{16} << 20;  // for its output, and for each file that it writes
   SandboxQueue queue = SandboxQueue::compose;
+  int output = -1;  // a descriptor that gets both output streams instead of the result
 };
 
 // The exit status of a program that has run out of time.

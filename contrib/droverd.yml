@@ -300,6 +300,18 @@
 # Default: the system's Docker CLI plugin.
 #compose_program: ""
 
+# Buildx 0.12 or later, which builds the images of stacks from Git. Takes a path. Default: the
+# system's Docker CLI plugin.
+#buildx_program: ""
+
+# How long a build of a stack from Git may run on this node. Takes a duration from 1s to 24h, such
+# as 500ms, 30s or 5m. Default: 30m.
+#build_timeout: 30m
+
+# Free disk space that this node needs to accept a build of a stack from Git. Takes a size from 0 to
+# 1048576GiB, such as 65536, 64KiB or 1MiB. Default: 1GiB.
+#build_min_free: 1GiB
+
 # Origin under which browsers reach web_listen, for links, OAuth callbacks and WebSockets. Takes an
 # origin, such as https://drover.example.com:8443. Default: this node's address with the port of
 # web_listen.
@@ -337,5 +349,26 @@
 # The directory of your own providers for node pools and DNS zones. They take precedence over those
 # of the package. Takes a path. Default: /etc/drover/providers.
 #provider_dir: /etc/drover/providers
+
+# Which unused images this node removes by itself. With managed, those that droverd has pulled,
+# copied or built. Takes one of managed, all, off. Default: managed.
+#cleanup: managed
+
+# Percentage of the engine's disk space or inodes at which unused images are removed, until the use
+# is ten points lower. Takes a whole number from 1 to 100. Default: 80.
+#cleanup_above: 80
+
+# Images that have been unused for this long are removed although the disk has room; 0 disables
+# that. Takes a duration from 0ms to 24000h, such as 500ms, 30s or 5m. Default: 168h.
+#cleanup_unused_for: 168h
+
+# Images that the cleanup never removes. Takes a list, each item a name or a repository, with * and
+# ?. Default: .
+#cleanup_keep:
+#  - ""
+
+# Size to which the cleanup trims the engine's build cache; 0 leaves the cache to the engine. Takes
+# a size from 0 to 1048576GiB, such as 65536, 64KiB or 1MiB. Default: 0.
+#cleanup_build_cache: 0
 
 # reference:end

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "cluster/catalog/moving_name.h"
+#include "cluster/catalog/retiring_name.h"
 #include "docker/short_id.h"
 #include "labels/decode.h"
 #include "labels/identity.h"
@@ -77,6 +78,7 @@ std::map<std::string, bool> namesOf(std::string_view id, const catalog::Containe
   for (const std::string& each : facts.names) {
     std::optional<catalog::MovingName> moving = catalog::parseMovingName(each);
     names[lower(moving ? moving->name : each)] = true;
+    if (auto former = catalog::parseRetiringName(each, id)) names[lower(*former)] = true;
   }
   names[std::string(docker::shortId(id))] = true;
   names[lower(facts.hostname)] = true;

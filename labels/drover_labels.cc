@@ -253,13 +253,6 @@ void readCanary(Reading& reading) {
   tellUnlessTask(reading);
 }
 
-void readImageWatch(Reading& reading) {
-  std::optional<std::chrono::milliseconds> every = parseDuration(reading.value);
-  if (!every || *every < std::chrono::seconds(1))
-    throw BadValue{0, shown(reading.value) + " is not a duration of at least 1s, such as 5m"};
-  tellUnlessTask(reading);
-}
-
 void readMetadata(Reading& reading) {
   if (!isPlainObject(reading.value))
     reading.warnings.emplace_back("is ignored: it is not a JSON object, or is nested too deeply");

@@ -38,7 +38,6 @@ void readPublishSource(Reading& reading);
 void readPublishBalance(Reading& reading);
 void readHostConfig(Reading& reading);
 void readDependsOn(Reading& reading);
-void readImageWatch(Reading& reading);
 void readAutoscale(Reading& reading);
 void readScale(Reading& reading);
 void readCanary(Reading& reading);

@@ -10,6 +10,8 @@
 #include "labels/rancher_labels.h"
 #include "labels/swarm_labels.h"
 #include "labels/text.h"
+#include "labels/update_labels.h"
+#include "labels/words.h"
 
 namespace labels {
 namespace {
@@ -128,10 +130,24 @@ constexpr Key keyTable[] = {
      "For a service's containers: an update pauses once this many tasks are updated and healthy, "
      "until `docker service update` is run again.",
      drover::readCanary},
-    {drover, containerLabel, "io.drover.image.watch", Target::none, "duration, at least 1s",
-     "For a service's containers: how often to check the registry for a new image with the same "
-     "tag. If there is one, the service is updated.",
-     drover::readImageWatch},
+    {drover, containerLabel, updateOrderLabel, Target::none, "`stop-first`, `start-first`",
+     "With `start-first`, the container that `docker compose up` replaces keeps serving until this "
+     "one is ready. In a stack, it is the default of `deploy.update_config.order`.",
+     readUpdateOrder},
+    {drover, containerLabel, updateDeadlineLabel, Target::none, "duration, at least 1s",
+     "How long an update waits for this container to become ready. The default is 10 minutes.",
+     readUpdateDeadline},
+    {drover, containerLabel, sharedDataLabel, Target::none, yesNo,
+     "Allows `start-first` although both containers would write to the same volume or directory.",
+     readSharedData},
+    {drover, containerLabel, imageWatchLabel, Target::none, "duration, at least 1s",
+     "For the containers of Compose and of services: how often to check the registry for a new "
+     "image with the same tag.",
+     readImageWatch},
+    {drover, containerLabel, imageActionLabel, Target::none, "`update`, `notify`",
+     "What a new image causes: an update, which is the default, or only the event "
+     "`image-available`.",
+     readImageAction},
     {drover, containerLabel, "io.drover.metadata", Target::none, "JSON object",
      "Service metadata that containers can read at `http://drover/`.", drover::readMetadata},
     {drover, containerLabel, metricsLabel, Target::none,
@@ -479,6 +495,9 @@ constexpr Key keyTable[] = {
      "The environment that the node belongs to; `default` without the label. Only admins can "
      "change it, and only while the node is empty.",
      nullptr, [](std::string_view, std::string_view, NodeRules&) {}},
+    {drover, nodeLabel, builderLabel, Target::none, yesNo,
+     "The images of stacks from Git are built on such a node, if one is available.", nullptr,
+     [](std::string_view, std::string_view value, NodeRules&) { labels::yesOrNo(value); }},
     {drover, nodeLabel, "io.drover.slots", Target::none, "number",
      "Maximum number of containers on the node.", nullptr, node::readSlots},
     {drover, nodeLabel, "io.drover.lost-after", Target::none, "duration of at most `24h`",

@@ -10,6 +10,7 @@
 #include "docker/kept_names.h"
 #include "docker/merge_json.h"
 #include "docker/version.h"
+#include "labels/update_labels.h"
 #include "overlay/model/allocation.h"
 #include "overlay/model/endpoint_config.h"
 #include "overlay/model/engine_part.h"
@@ -244,7 +245,10 @@ base::Task<base::Status> NetworkParts::prepare(docker::CreateRequest& request, s
   base::Status refusal;
   if (std::ranges::none_of(request.networks(), [this](const auto& each) { return find(each); }))
     co_return refusal;
-  const std::string inherited = co_await networksOfPredecessor(std::move(name));
+  const docker::LabelPairs given = request.labels();
+  std::string inherited;
+  if (!labels::startsFirst({given.begin(), given.end()}))
+    inherited = co_await networksOfPredecessor(std::move(name));
   docker::CreateRequest::Endpoints endpoints = endpointsOf(request);
   const Network* main = find(request.networkMode());
   if (main) request.setNetworkMode(main->name);
@@ -331,7 +335,8 @@ base::Task<base::Status> NetworkParts::join(std::string id, std::string containe
   const std::string name = replaces ? network->name : "";
   AddressHints hints{.replaced = replaces ? joined.id : ""};
   // Before API 1.44, Compose connects a container to its networks after the create.
-  if (!joined.isRunning) hints.inherited = co_await networksOfPredecessor(joined.name);
+  if (!joined.isRunning && !joined.startsFirst)
+    hints.inherited = co_await networksOfPredecessor(joined.name);
   base::Status refusal = co_await prepare(std::move(id), endpoint, std::move(hints));
   if (refusal.ok() && replaces) refusal = co_await disconnect(name, joined.id);
   if (!refusal.ok()) co_return refusal;
@@ -374,9 +379,11 @@ base::Task<NetworkParts::Joined> NetworkParts::joinedBy(std::string container) c
   std::optional<docker::JsonObject> state = docker::JsonObject::parse(json->find("State"));
   std::string_view name = docker::insideQuotes(json->find("Name")).value_or("");
   if (name.starts_with('/')) name.remove_prefix(1);
+  const auto given = base::textMap(base::parseJson(json->find("Config")), "Labels");
+  const bool startsFirst = labels::startsFirst({given.begin(), given.end()});
   co_return Joined{std::string(docker::insideQuotes(json->find("Id")).value_or("")),
                    std::string(settings ? settings->find("Networks") : ""),
-                   state && state->find("Running") == "true", std::string(name)};
+                   state && state->find("Running") == "true", std::string(name), startsFirst};
 }
 
 base::Task<base::Status> NetworkParts::address(std::string id, std::string& endpoint,

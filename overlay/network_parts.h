@@ -90,6 +90,7 @@ class NetworkParts {
     std::string networks;  // NetworkSettings.Networks, JSON
     bool isRunning = false;
     std::string name = {};
+    bool startsFirst = false;  // it runs beside its predecessor, and needs another address
   };
   base::Task<base::Status> disconnect(std::string name, std::string container) const;
   base::Task<Joined> joinedBy(std::string container) const;

@@ -7,6 +7,7 @@
 #include "base/setting.h"
 #include "dns/settings.h"
 #include "ingress/routing/settings.h"
+#include "operations/cleanup/settings.h"
 #include "operations/monitoring/settings.h"
 #include "operations/providers/settings.h"
 #include "overlay/model/settings.h"
@@ -24,6 +25,7 @@ using ModuleSettings =
                         orchestrator::HealingSettings, hooks::HookSettings,
                         overlay::NetworkSettings, dns::NameSettings, ingress::BalanceSettings,
                         storage::StorageSettings, monitoring::HistorySettings, apps::StackSettings,
-                        auth::AccessSettings, audit::AuditSettings, providers::ProviderSettings>;
+                        auth::AccessSettings, audit::AuditSettings, providers::ProviderSettings,
+                        cleanup::CleanupSettings>;
 
 }  // namespace proxy

@@ -14,6 +14,7 @@
 #include "dns/metadata/module.h"
 #include "dns/module.h"
 #include "operations/alerts/module.h"
+#include "operations/cleanup/module.h"
 #include "operations/diagnosis/module.h"
 #include "operations/pools/module.h"
 #include "operations/zones/module.h"
@@ -23,6 +24,7 @@
 #include "proxy/module_settings.h"
 #include "workloads/apps/module.h"
 #include "workloads/hooks/module.h"
+#include "workloads/rollouts/module.h"
 
 namespace proxy {
 
@@ -74,6 +76,14 @@ struct Parts : Foundation {
     for (const std::string& each : pools.warnings()) warn("pools", "pool", each);
     for (const providers::Failure& each : providers.failures())
       warn(each.kind + "s", each.kind, each.text());
+    for (const std::string& each : cleanup.logs.warnings())
+      all.push_back(diagnosis::warning(
+          "logs", each,
+          "set max-size in the container's logging options or in daemon.json, and recreate it"));
+    for (const std::string& each : apps.builds.warnings())
+      all.push_back(diagnosis::warning(
+          "builds", each,
+          "choose a node with \"docker node update --label-add io.drover.builder=true NODE\""));
     return all;
   }
 
@@ -112,6 +122,9 @@ struct Parts : Foundation {
   apps::Module apps{context, scheduler,        overlay,
                     ingress, orchestrator,     services,
                     hooks,   options.settings, options.agent.stateDir};
+  rollouts::Module rollouts{context, ingress, orchestrator, services, hooks};
+  cleanup::Module cleanup{context, orchestrator,     services,
+                          apps,    options.settings, options.agent.stateDir};
   diagnosis::Module diagnosis{context,
                               overlay,
                               ingress,
@@ -120,8 +133,21 @@ struct Parts : Foundation {
                               options.kernel,
                               options.shownSettings,
                               [this] { return moduleFindings(); }};
-  ApiModule handlers{*this,   context, auth,         audit.log, scheduler, volumes,         overlay,
-                     ingress, health,  orchestrator, services,  storage,   options.swarmApi};
+  ApiModule handlers{*this,
+                     context,
+                     auth,
+                     audit.log,
+                     scheduler,
+                     volumes,
+                     overlay,
+                     ingress,
+                     health,
+                     orchestrator,
+                     services,
+                     storage,
+                     rollouts.rollouts,
+                     cleanup.needed,
+                     options.swarmApi};
 };
 
 }  // namespace proxy

@@ -185,6 +185,10 @@ std::string decode(std::string_view text, const base::SettingKey& key,
   return decodeWord(text, key, labels::composePlacementNames, value);
 }
 
+std::string decode(std::string_view text, const base::SettingKey& key, cleanup::Mode& value) {
+  return decodeWord(text, key, cleanup::modeNames, value);
+}
+
 std::string decode(std::string_view text, const base::SettingKey&, EngineSocket& value) {
   return decode(text, value);
 }
@@ -242,6 +246,10 @@ std::string encode(base::LogFormat value) {
 std::string encode(labels::Strategy value) {
   return std::string(labels::strategyNames[static_cast<int>(value)]);
 }
+std::string encode(cleanup::Mode value) {
+  return std::string(cleanup::modeNames[static_cast<int>(value)]);
+}
+
 std::string encode(labels::ComposePlacement value) {
   return std::string(labels::composePlacementNames[static_cast<int>(value)]);
 }
@@ -318,6 +326,10 @@ std::string describe(const base::SettingKey&, base::LogFormat) {
 std::string describe(const base::SettingKey&, labels::Strategy) {
   return oneOf(labels::strategyNames);
 }
+std::string describe(const base::SettingKey&, cleanup::Mode) {
+  return oneOf(cleanup::modeNames);
+}
+
 std::string describe(const base::SettingKey&, labels::ComposePlacement) {
   return oneOf(labels::composePlacementNames);
 }

@@ -9,6 +9,7 @@
 #include "access/audit/settings.h"
 #include "base/setting.h"
 #include "labels/policy.h"
+#include "operations/cleanup/settings.h"
 #include "proxy/daemon_settings.h"
 #include "workloads/hooks/hook.h"
 
@@ -31,6 +32,7 @@ std::string decode(std::string_view text, const base::SettingKey& key,
                    std::optional<Address>& value);
 std::string decode(std::string_view text, const base::SettingKey& key, Listener& value);
 std::string decode(std::string_view text, const base::SettingKey& key, audit::Mode& value);
+std::string decode(std::string_view text, const base::SettingKey& key, cleanup::Mode& value);
 std::string decode(std::string_view text, const base::SettingKey& key, audit::SyslogServer& value);
 
 std::string encode(const std::string& value);
@@ -44,6 +46,7 @@ std::string encode(base::LogFormat value);
 std::string encode(labels::Strategy value);
 std::string encode(labels::ComposePlacement value);
 std::string encode(audit::Mode value);
+std::string encode(cleanup::Mode value);
 std::string encode(const audit::SyslogServer& value);
 std::string encode(const std::optional<Address>& value);
 std::string encode(const std::vector<std::string>& value);  // separated by ", "
@@ -62,6 +65,7 @@ std::string describe(const base::SettingKey& key, base::LogFormat);
 std::string describe(const base::SettingKey& key, labels::Strategy);
 std::string describe(const base::SettingKey& key, labels::ComposePlacement);
 std::string describe(const base::SettingKey& key, audit::Mode);
+std::string describe(const base::SettingKey& key, cleanup::Mode);
 std::string describe(const base::SettingKey& key, const audit::SyslogServer&);
 std::string describe(const base::SettingKey& key, const EngineSocket&);
 std::string describe(const base::SettingKey& key, const std::optional<Address>&);

@@ -3,6 +3,7 @@
 #include "base/digest.h"
 #include "cluster/agent/environments.h"
 #include "cluster/catalog/container_spec.h"
+#include "cluster/catalog/retiring_name.h"
 #include "docker/status_text.h"
 #include "ingress/routing/proxy_guards.h"
 #include "ingress/routing/weights.h"
@@ -45,7 +46,7 @@ void writeContainer(base::JsonWriter& json, const Site& site,
       global != site.context.index.globals().end() && global->second.second.isCopy();
   const cluster::Record* spec = site.context.records.find(facts.owner, catalog::specRecordOf(id));
   if (isCopy || orchestrator::isTask(facts.labels) || facts.names.empty() ||
-      catalog::parseMovingName(facts.names.front()))
+      catalog::parseMovingName(facts.names.front()) || catalog::isRetiring(id, facts))
     return;
   json.object()
       .member("id", id)

@@ -146,7 +146,8 @@ struct Deploy {
   std::optional<GitSource> git;
   std::optional<TemplateSource> origin;
   std::map<Text, RawJson> variables, environment;
-  TextMap registryAuth;
+  TextMap registryAuth, builtImages;
+  std::optional<bool> buildsAll;
   void fields(Fields& f) {
     f("Files", files, "Give at most one of `Files`, `Git` and `Template`.");
     f("BinaryFiles", binaryFiles, "More files, in base64.")("ComposeFiles", composeFiles);
@@ -156,12 +157,26 @@ struct Deploy {
     f("Environment", environment, "The variables from the shell.")("Profiles", profiles);
     f("Message", message)("OnFailure", onFailure).oneOf("pause rollback");
     f("RegistryAuth", registryAuth, "The value of `X-Registry-Auth`, by registry.");
+    f("Build", buildsAll,
+      "Whether services with both `build` and `image` are built. Later deploys keep it.");
+    f("BuiltImages", builtImages,
+      "By service, the tag under which the client has built it: the plan's `Repository`, with a "
+      "tag that starts with `build-`.");
   }
 };
 
 struct Conflict {
   Text path, message;
   void fields(Fields& f) { f("Path", path)("Message", message); }
+};
+
+struct PlannedBuild {
+  Text service, repository;
+  bool hasImage = false;
+  void fields(Fields& f) {
+    f("Service", service, "Its key in the Compose file.")("Repository", repository);
+    f("HasImage", hasImage, "The Compose file also names an image for it.");
+  }
 };
 
 struct Plan {
@@ -171,6 +186,7 @@ struct Plan {
   std::optional<Texts> refusals, needsForce;
   std::optional<std::vector<Conflict>> conflicts;
   Texts warnings, images;
+  std::optional<std::vector<PlannedBuild>> builds;
   void fields(Fields& f) {
     f("Stack", stack)("Version", version, "The revision that it was planned against.");
     f("Revision", revision)("Changes", changes)("Drift", drift);
@@ -178,6 +194,8 @@ struct Plan {
     f("NeedsForce", needsForce, "How the deploy would detach or hide data.");
     f("Conflicts", conflicts, "Mounted files that the source and the application have changed.");
     f("Warnings", warnings)("Images", images);
+    f("Builds", builds,
+      "The services that a deploy builds. A dry run assumes that their images do not change.");
   }
 };
 

@@ -30,6 +30,12 @@ class Client {
  public:
   explicit Client(Endpoint endpoint) : endpoint_(std::move(endpoint)) {}
   const Endpoint& endpoint() const { return endpoint_; }
+  // Returns a client with the same endpoint and headers, for another thread.
+  Client another() const {
+    Client other(endpoint_);
+    other.headerLines_ = headerLines_;
+    return other;
+  }
   // Adds a header to all further requests, or replaces it. Throws if it is not a valid header.
   void setHeader(const std::string& name, const std::string& value);
 

@@ -8,10 +8,11 @@ const Commands& allCommands() {
   static const Commands all = [] {
     Commands commands = accessCommands();
     for (auto provide :
-         {auditCommands, diagnosisCommands, logCommands, nodeCommands, passthroughCommands,
-          placementCommands, routingCommands, cloneCommands, webhookCommands, volumeCommands,
-          backupCommands, jobCommands, topCommands, alertCommands, poolCommands, zoneCommands,
-          uiCommands, stackCommands, catalogCommands})
+         {auditCommands,     diagnosisCommands, logCommands,   nodeCommands,    passthroughCommands,
+          placementCommands, routingCommands,   cloneCommands, webhookCommands, volumeCommands,
+          backupCommands,    jobCommands,       topCommands,   alertCommands,   poolCommands,
+          zoneCommands,      uiCommands,        stackCommands, buildCommands,   previewCommands,
+          cleanupCommands,   catalogCommands})
       std::ranges::move(provide(), std::back_inserter(commands));
     std::ranges::sort(commands, {}, &Command::path);
     return commands;
@@ -46,6 +47,7 @@ const std::vector<Group>& allGroups() {
       {"registry", "Manage the registry credentials of an environment"},
       {"service", "Clone services and shift their traffic"},
       {"stack", "Deploy Compose files as stacks with revisions"},
+      {"stack preview", "Deploy Git branches as temporary stacks"},
       {"user", "Manage users"},
       {"volume", "Snapshot, restore and move volumes"},
       {"webhook", "Manage webhooks that scale or update services, scale pools and sync stacks",

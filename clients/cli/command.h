@@ -76,6 +76,9 @@ Commands poolCommands();
 Commands zoneCommands();
 Commands uiCommands();
 Commands stackCommands();
+Commands buildCommands();
+Commands previewCommands();
+Commands cleanupCommands();
 Commands catalogCommands();  // includes appCommands()
 Commands appCommands();
 Commands accessCommands();  // includes the following six

@@ -4,6 +4,7 @@
 #include <map>
 #include <ostream>
 
+#include "clients/cli/build_logs.h"
 #include "clients/cli/registry_auth.h"
 
 namespace cli {
@@ -101,9 +102,14 @@ int followPlan(Context& context, const Reply<api::Plan>& plan) {
   const uint64_t revision = plan.revision;
   if (!printedAsJson(context, plan.sent)) {
     const auto& changes = plan.changes;
+    const bool hasUnbuiltImages = context.has("dry-run") && plan.builds;
+    for (const api::PlannedBuild& each :
+         hasUnbuiltImages ? *plan.builds : std::vector<api::PlannedBuild>())
+      context.out << "build service " << printable(each.service)
+                  << " (replaces its tasks if the image changes)\n";
     printChanges(context, changes);
     if (std::ranges::all_of(changes, [](const api::Change& each) { return each.action == "none"; }))
-      context.out << "No changes.\n";
+      context.out << (hasUnbuiltImages ? "No other changes.\n" : "No changes.\n");
     if (!plan.drift.empty()) {
       context.out << (context.has("force") ? "\nThis undoes these manual changes:\n"
                                            : "\nThis needs --force, because it undoes these "
@@ -169,7 +175,8 @@ void printChanges(Context& context, std::span<const api::Change> changes) {
   }
 }
 
-int requestPlan(Context& context, const std::string& target, api::Deploy source) {
+int requestPlan(Context& context, const std::string& target, api::Deploy source,
+                const BuildImages& build) {
   const std::string path = target + (target.find('?') == target.npos ? "?" : "&") +
                            (context.has("force") ? "force=1&" : "");
   source.message = context.value("message");
@@ -184,7 +191,22 @@ int requestPlan(Context& context, const std::string& target, api::Deploy source)
     source.registryAuth =
         registryAuthFor(context.client.endpoint(), send("dry-run=1&resolve-image=never").images);
   const std::string query = "resolve-image=" + escaped(context.value("resolve-image"));
-  return followPlan(context, send(context.has("dry-run") ? "dry-run=1&" + query : query));
+  if (context.has("dry-run")) return followPlan(context, send("dry-run=1&" + query));
+  // The plan names the builds, and finds mistakes before they take their time.
+  if (build) {
+    const auto plan = send("dry-run=1&" + query);
+    if (plan.refusals || plan.conflicts || (plan.needsForce && !context.has("force")))
+      return followPlan(context, plan);
+    if (plan.builds) source.builtImages = build(*plan.builds);
+  }
+  const auto plan = [&] {
+    std::optional<BuildWatch> watch;
+    std::optional<Progress> progress;
+    if (source.git || target.ends_with("/sync")) watch.emplace(context, context.operands[0]);
+    if (!source.builtImages.empty()) progress.emplace(context, "Copying the images to other nodes");
+    return send(query);
+  }();
+  return followPlan(context, plan);
 }
 
 int deploy(Context& context, const std::string& stack, api::Deploy source) {

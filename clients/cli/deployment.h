@@ -21,8 +21,10 @@ std::vector<Option> deployOptions(std::initializer_list<Option> more = {});
 // Sends a deploy request, prints its plan, and follows it unless --detach or --dry-run was given.
 // `source` says what to deploy. Returns the exit status.
 int deploy(Context& context, const std::string& stack, api::Deploy source);
-// The same for any route that returns a plan.
-int requestPlan(Context& context, const std::string& target, api::Deploy source);
+// The same for any route that returns a plan. `build` returns api::Deploy::builtImages.
+using BuildImages = std::function<api::TextMap(std::span<const api::PlannedBuild> builds)>;
+int requestPlan(Context& context, const std::string& target, api::Deploy source,
+                const BuildImages& build = nullptr);
 
 void printChanges(Context& context, std::span<const api::Change> changes);
 

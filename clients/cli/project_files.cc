@@ -84,10 +84,11 @@ Words namedComposeFiles(const Context& context) {
   return context.values(context.has("file") ? "file" : "compose-file");
 }
 
-bool addLocalProject(Context& context, docker::Variables kept, api::Deploy& deploy) {
+std::optional<LocalProject> addLocalProject(Context& context, docker::Variables kept,
+                                            api::Deploy& deploy) {
   docker::Files files;
   docker::ProjectOptions options = readNamedFiles(context, files);
-  options.variables = localVariables(context, std::move(kept));
+  options.variables = localVariables(context, kept);
   const Words excluded = excludedPaths(context);
   docker::ProjectSearch search(std::move(options), [&](const std::string& path) {
     if (files.contains(path)) return std::vector<docker::FileEntry>{{path, files.at(path).size()}};
@@ -104,7 +105,7 @@ bool addLocalProject(Context& context, docker::Variables kept, api::Deploy& depl
     }
   }
   const Words& composeFiles = search.composeFiles();
-  if (composeFiles.empty()) return false;
+  if (composeFiles.empty()) return std::nullopt;
   Words mounted;
   for (const std::string& each : search.binds()) mounted.push_back("/" + each);
   for (const std::string& each : context.values("include"))
@@ -140,7 +141,15 @@ bool addLocalProject(Context& context, docker::Variables kept, api::Deploy& depl
       deploy.environment[name].text = base::encodeJson(std::string(value));
     }
   }
-  return true;
+  LocalProject project{std::move(files), composeFiles,      search.envFiles(), {},
+                       std::move(kept),  search.documents()};
+  for (const std::string& each : context.values("set"))
+    project.given.insert_or_assign(splitPair(each).first, splitPair(each).second);
+  for (const std::string& each : context.values("unset")) project.kept.erase(each);
+  // Compose passes its variables on to programs, and other users may have stored these.
+  std::erase_if(project.kept,
+                [&search](const auto& each) { return !search.variables().contains(each.first); });
+  return project;
 }
 
 }  // namespace cli

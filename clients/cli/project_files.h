@@ -2,7 +2,10 @@
 
 // Reads a Compose project from this machine, for a deploy.
 
+#include <optional>
+
 #include "clients/api/stacks.h"
+#include "clients/cli/local_build.h"
 #include "clients/cli/output.h"
 #include "docker/compose_variables.h"
 
@@ -12,8 +15,9 @@ namespace cli {
 Words namedComposeFiles(const Context& context);
 
 // Adds the files, and the variables that they take from the shell, to `deploy`. `kept` are the
-// variables that the stack has from earlier deploys, which paths may use. Returns false, and adds
+// variables that the stack has from earlier deploys, which paths may use. Returns and adds
 // nothing, if no file was named and the current directory has none.
-bool addLocalProject(Context& context, docker::Variables kept, api::Deploy& deploy);
+std::optional<LocalProject> addLocalProject(Context& context, docker::Variables kept,
+                                            api::Deploy& deploy);
 
 }  // namespace cli

@@ -47,17 +47,19 @@ docker::Variables keptVariables(Context& context, const std::string& stack) {
   }
 }
 
-// Returns false if the deploy uses the files of the current revision.
-bool addLocalSource(Context& context, api::Deploy& source) {
+// Returns nothing if the deploy uses the files of the current revision.
+std::optional<LocalProject> addLocalSource(Context& context, api::Deploy& source) {
   const std::string& name = context.operands[0];
   const Response known = context.client.send({"GET", stackPath(name)});
   const auto stack = base::decodeJson<api::Stack>(base::parseJson(known.body));
   const bool isNew = stack.revision == 0;
   // The files of this directory replace a repository or a template only if they are named.
   const bool hasOwnSource = stack.git || stack.origin;
-  if ((!namedComposeFiles(context).empty() || !hasOwnSource) &&
-      addLocalProject(context, isNew ? docker::Variables() : keptVariables(context, name), source))
-    return true;
+  if (!namedComposeFiles(context).empty() || !hasOwnSource) {
+    if (auto project = addLocalProject(
+            context, isNew ? docker::Variables() : keptVariables(context, name), source))
+      return project;
+  }
   if (isNew)
     throw UsageError(
         "this directory has no compose.yaml or docker-compose.yml; name a file with -f");
@@ -67,7 +69,7 @@ bool addLocalSource(Context& context, api::Deploy& source) {
                        " needs the project's files; name them with -f or --git, or use --set");
   }
   context.err << "Using the files of revision " << cellText(stack.revision) << ".\n";
-  return false;
+  return std::nullopt;
 }
 
 // Returns the entries of the shell's COMPOSE_PROFILES, around which Compose ignores spaces.
@@ -88,7 +90,11 @@ int deployStack(Context& context) {
     throw UsageError("--exclude is for local files, and cannot be combined with --git");
   api::Deploy source;
   if (context.has("git")) source.git = gitSource(context);
-  const bool sendsShell = !context.has("git") && addLocalSource(context, source);
+  if (context.has("build") && context.has("no-build"))
+    throw UsageError("--build and --no-build contradict each other");
+  if (context.has("build") || context.has("no-build")) source.buildsAll = context.has("build");
+  const std::optional<LocalProject> project =
+      context.has("git") ? std::nullopt : addLocalSource(context, source);
   for (const std::string& each : context.values("set")) {
     const auto [variable, value] = splitPair(each);
     source.variables[variable].text = base::encodeJson(value);
@@ -96,10 +102,15 @@ int deployStack(Context& context) {
   for (const std::string& each : context.values("unset")) source.variables[each] = {};
   if (context.has("profile")) {
     source.profiles = context.values("profile");
-  } else if (!sendsShell && std::getenv("COMPOSE_PROFILES")) {
+  } else if (!project && std::getenv("COMPOSE_PROFILES")) {
     source.profiles = shellProfiles();
   }
-  return deploy(context, name, std::move(source));
+  BuildImages build;
+  if (project && mayBuild(*project))
+    build = [&](std::span<const api::PlannedBuild> builds) {
+      return buildLocally(context, name, *project, builds);
+    };
+  return requestPlan(context, stackPath(name) + "/deploy", std::move(source), build);
 }
 
 std::string stackSource(const api::Stack& stack) {
@@ -310,7 +321,9 @@ Commands stackCommands() {
   return {
       {"stack deploy", "STACK", "Deploy a Compose project as a new revision of a stack",
        deployOptions(
-           {{"--ca", "FILE", "Certificates to trust for the Git server"},
+           {{"--build", "", "Also build the services that name an image; later deploys keep it"},
+            {"--no-build", "", "Undo --build"},
+            {"--ca", "FILE", "Certificates to trust for the Git server"},
             {"-c,--compose-file", "FILE", "Same as --file", true},
             {"--env-file", "FILE",
              "File with variables, instead of .env (default $COMPOSE_ENV_FILES)", true},

@@ -9,6 +9,7 @@
 // is the newer. Content and Platform are those of docker/image_content.h. Parents of images, which
 // the engine lists only with all=1, have no records. Pure.
 
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -22,10 +23,12 @@ namespace catalog {
 
 // Of the engine's GET /images/json. Nothing if that is no such list.
 std::optional<Records> imageRecords(std::string_view list);
-// What only an image's inspection shows. Both are empty if it failed.
+// What only an image's inspection shows. All are empty if it failed.
 struct InspectedImage {
   std::string content, platform;
+  std::vector<std::string> layers = {};  // not published
 };
+using InspectedImages = std::map<std::string, InspectedImage>;  // by ID
 // Returns the record with the members Content and Platform.
 std::string withInspection(const std::string& record, const InspectedImage& image);
 

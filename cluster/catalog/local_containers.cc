@@ -4,6 +4,7 @@
 #include "cluster/catalog/container_names.h"
 #include "cluster/catalog/container_record.h"
 #include "cluster/catalog/container_spec.h"
+#include "cluster/catalog/retiring_name.h"
 #include "docker/merge_json.h"
 
 namespace catalog {
@@ -88,11 +89,14 @@ std::vector<std::string> LocalContainers::unknown(
 
 LocalContainers::Made LocalContainers::make(std::vector<docker::ContainerTable::Plain> listed) {
   Made made;
+  const std::set<std::string> held = heldSuccessors(listed, stopping_);
   for (const docker::ContainerTable::Plain& each : listed) {
     auto found = known_.find(each.id);
     Known known = found == known_.end() ? Known() : found->second;
-    made.records[each.id] = containerRecord(
-        each.json, known.own, stopping_.contains(each.id) ? stoppingHealth : each.health);
+    std::string_view health = each.health;
+    if (held.contains(each.id)) health = "starting";
+    if (stopping_.contains(each.id)) health = stoppingHealth;
+    made.records[each.id] = containerRecord(each.json, known.own, health);
     made.sums.containers++;
     if (each.running) made.sums.running++;
     if (each.dead) continue;

@@ -207,7 +207,8 @@ base::Task<bool> ObjectPublisher::addContents(Records& images) {
     if (!contents_.contains(id)) {
       base::HttpCall call = base::httpGet("/images/" + id + "/json", listAnswerTimeout, maxList);
       base::HttpReply reply = co_await engine_.call(std::move(call));
-      contents_[id] = {docker::imageContent(reply.body), docker::imagePlatform(reply.body)};
+      contents_[id] = {docker::imageContent(reply.body), docker::imagePlatform(reply.body),
+                       docker::imageLayers(reply.body)};
     }
     if (!contents_[id].content.empty()) image.second = withInspection(image.second, contents_[id]);
   }

@@ -49,6 +49,7 @@ class ObjectPublisher {
   bool settled(docker::ObjectKind kind) const;
   // A list was read, and published if that could be done.
   base::Event& listRead() { return listRead_; }
+  const InspectedImages& images() const { return contents_; }
 
   // Something about this kind may have changed.
   void changed(docker::ObjectKind kind);
@@ -78,8 +79,8 @@ class ObjectPublisher {
   const TagIndex& tags_;
   IsFetched isFetched_;
   std::function<void()> complete_;
-  std::optional<Tags> ourTags_;                     // of our engine, as last read since start()
-  std::map<std::string, InspectedImage> contents_;  // by image ID
+  std::optional<Tags> ourTags_;  // of our engine, as last read since start()
+  InspectedImages contents_;
   bool started_ = false;
   uint64_t starts_ = 0;  // how often it was
   std::vector<std::unique_ptr<Kept>> kept_;

@@ -46,6 +46,8 @@ class Publisher {
   // goes; `tags` must follow it already.
   void follow(catalog::RecordFeed& feed);
 
+  // Our engine's images, as they were last published.
+  const InspectedImages& images() const { return objectPublisher_.images(); }
   void setFetchedImages(FetchedImages& images) { fetched_ = &images; }
   // Calls `listener` after this node's containers were published as the engine lists them now.
   void onPublished(std::function<void()> listener) { onPublished_ = std::move(listener); }

@@ -7,7 +7,8 @@ foreach(name base64 command digest duration fields http http_heads json json_sca
              size spelling text text_file tls url yaml_tree)
   list(APPEND sources base/${name}.cc)
 endforeach()
-foreach(name compose_project compose_variables file_tree heads image_reference project_search target)
+foreach(name compose_project compose_variables env_file file_tree heads image_reference project_search
+             target)
   list(APPEND sources docker/${name}.cc)
 endforeach()
 

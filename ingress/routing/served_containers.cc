@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "cluster/catalog/moving_name.h"
+#include "cluster/catalog/retiring_name.h"
 #include "docker/loopback_address.h"
 #include "docker/protection.h"
 #include "ingress/routing/route_names.h"
@@ -21,6 +22,7 @@ constexpr size_t maxExternal = 32;  // hosts that one container stands for
 // Of one that is to take another's place, that one's.
 std::string nameOf(const std::string& id, const catalog::ContainerFacts& facts) {
   if (facts.names.empty()) return id;
+  if (auto former = catalog::parseRetiringName(facts.names.front(), id)) return *former;
   std::optional<catalog::MovingName> moving = catalog::parseMovingName(facts.names.front());
   return moving ? moving->name : facts.names.front();
 }

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "cluster/catalog/moving_name.h"
 #include "docker/drawn_address.h"
 #include "docker/short_id.h"
 #include "overlay/model/endpoint_config.h"
@@ -12,6 +13,7 @@ namespace overlay {
 bool recreates(std::string_view name, std::string_view id, const catalog::ContainerFacts& old) {
   if (name.empty() || old.names.empty() || !catalog::findLabel(old.labels, composeProjectLabel))
     return false;
+  if (const auto moving = catalog::parseMovingName(name)) return id.starts_with(moving->shortId);
   const std::string prefix = std::string(docker::shortId(id)) + "_";
   if (old.names.front() == name) return false;
   return name.starts_with(prefix) || old.names.front() == prefix + std::string(name);

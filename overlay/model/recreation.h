@@ -15,7 +15,7 @@ namespace overlay {
 
 // Returns whether Compose creates the container `name` to replace the one with this ID. Compose 2
 // and later prefix the new container's name with the old one's short ID, and Compose 1 the old
-// container's.
+// container's. drover's own update to a new image counts too.
 bool recreates(std::string_view name, std::string_view id, const catalog::ContainerFacts& old);
 
 // Returns the IPv4 address that the new container takes over from `endpoint`, the JSON of the old

@@ -97,6 +97,8 @@ base::Task<> ContainerCalls::remove(Exchange& exchange, RouteMatch match) {
       co_await parts_.objects.owner(exchange, match, catalog::Kind::container);
   if (!owner.node) co_return;
   guardContainer(exchange, match, owner.inspection, parts_.index, parts_.nodes);
+  const bool isServed = co_await parts_.rollouts.serve(exchange, match, *owner.node);
+  if (isServed) co_return;
   if (parts_.globals.concerns(match)) {
     co_await parts_.globals.handle(exchange, match, std::move(*owner.node));
     co_return;

@@ -30,6 +30,7 @@ class ContainerCalls {
     scheduler::Scheduler& scheduler;
     ObjectCalls& objects;
     GlobalCalls& globals;
+    RolloutCalls& rollouts;
     bool hasSharedPorts;  // published ports answer on every node
     const storage::Site& storage;
   };

@@ -13,6 +13,7 @@
 #include "workloads/apps/port_checks.h"
 #include "workloads/apps/second_writers.h"
 #include "workloads/orchestrator/create/create_headers.h"
+#include "workloads/rollouts/overlap_rules.h"
 #include "workloads/scheduler/placement_answers.h"
 #include "workloads/services/store/protected_ports.h"
 
@@ -92,6 +93,10 @@ base::Task<> CreateCalls::place(Exchange& exchange, RouteMatch match) {
   for (std::string& each : parts_.balancer.warningsFor(order.asked.routes))
     order.asked.warnings.push_back(std::move(each));
   checkRoutes(order);
+  if (const std::string why =
+          rollouts::whyCannotOverlap(order.request, order.asked.policy, parts_.hasOverlayNetworks);
+      !why.empty())
+    throw base::ApiError(400, why);
   if (!order.asked.policy.identity.project.empty()) {
     // A container with a bind mount runs on this node, unless a label says otherwise.
     const apps::ClusterContainers containers{parts_.nodes, parts_.index, parts_.records};

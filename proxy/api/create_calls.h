@@ -25,6 +25,7 @@ class CreateCalls {
     const ingress::Balancer& balancer;
     bool balances;
     CancelledStops& stops;
+    bool hasOverlayNetworks;
   };
   explicit CreateCalls(Parts parts) : parts_(parts) {}
 

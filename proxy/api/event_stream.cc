@@ -15,6 +15,7 @@
 #include "overlay/shown_networks.h"
 #include "proxy/http/respond.h"
 #include "proxy/merge/event_format.h"
+#include "proxy/merge/retiring_filter.h"
 #include "storage/model/pause_record.h"
 
 namespace proxy {
@@ -237,12 +238,15 @@ base::Task<> EventStream::run(Exchange& exchange, std::string_view common, std::
       });
   bool ends = target.find("until=") != std::string::npos;
   bool over = isOver(target);
+  const bool isForCompose =
+      hidesRetiring(docker::parseFilteredQuery(queryOf(target)).value_or(docker::FilteredQuery()));
   base::Timer timer(loop_);
   while (!gone) {
     bool awaitsMore = !awaited_.empty() || (over && !streams_.empty());
     bool waits = awaitsMore && now() < until && !merger_.isFull();
     std::string lines = waits ? std::string() : merger_.take(now());
     if (nodes_.clustered()) lines = storage::withoutStorageEvents(std::move(lines), records_);
+    if (isForCompose) lines = withoutRetiringEvents(std::move(lines));
     if (!exchange.principal.isAdmin()) lines = allowlist::withBlankedLabels(std::move(lines));
     if (!lines.empty())
       lines = encodeEvents(overlay::shownEvents(docker::withoutProtectionMarks(std::move(lines)),
@@ -253,9 +257,7 @@ base::Task<> EventStream::run(Exchange& exchange, std::string_view common, std::
       continue;
     }
     if (!lines.empty()) {
-      char size[20];
-      std::snprintf(size, sizeof size, "%zx\r\n", lines.size());
-      std::string chunk = size + lines + "\r\n";
+      std::string chunk = base::httpChunk(lines);
       co_await exchange.stream->write(chunk);
       continue;
     }

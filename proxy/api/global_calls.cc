@@ -50,6 +50,8 @@ base::Task<> GlobalCalls::change(Exchange& exchange, RouteMatch match) {
   if (!owner.node) co_return;
   guardContainer(exchange, match, owner.inspection, parts_.index, parts_.nodes);
   guardStackVolumes(parts_, match);
+  const bool isServed = co_await parts_.rollouts.serve(exchange, match, *owner.node);
+  if (isServed) co_return;
   if (concerns(match)) {
     co_await handle(exchange, match, std::move(*owner.node));
   } else {

@@ -11,6 +11,7 @@
 #include "proxy/api/api_context.h"
 #include "proxy/api/compose_client.h"
 #include "proxy/api/object_calls.h"
+#include "proxy/api/rollout_calls.h"
 #include "workloads/orchestrator/global/global_plan.h"
 #include "workloads/orchestrator/names/name_claims.h"
 #include "workloads/services/store/service_directory.h"
@@ -25,6 +26,7 @@ class GlobalCalls {
     ObjectCalls& objects;
     CancelledStops& stops;
     const services::ServiceDirectory& services;
+    RolloutCalls& rollouts;
   };
   explicit GlobalCalls(Parts parts) : parts_(parts) {}
 

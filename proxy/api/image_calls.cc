@@ -478,8 +478,4 @@ RelayOptions ImageCalls::withStoredAuth(Exchange& exchange, std::string_view ima
   return options;
 }
 
-base::Task<> ImageCalls::prune(Exchange& exchange, RouteMatch match) {
-  return parts_.all.prune(exchange, match, "images");
-}
-
 }  // namespace proxy

@@ -52,8 +52,6 @@ class ImageCalls {
   base::Task<> pull(Exchange& exchange, RouteMatch match);
   // GET /distribution/{name}/json
   base::Task<> distribution(Exchange& exchange, RouteMatch match);
-  // POST /images/prune
-  base::Task<> prune(Exchange& exchange, RouteMatch match);
 
  private:
   RelayOptions withStoredAuth(Exchange& exchange, std::string_view image) const;

@@ -1,7 +1,6 @@
 #include "proxy/api/merged_logs.h"
 
 #include <algorithm>
-#include <cstdio>
 #include <optional>
 #include <utility>
 
@@ -153,9 +152,7 @@ base::Task<> MergedLogs::run(Exchange& exchange, std::string_view common,
     std::string lines = merger_.take(now());
     room_.fire();
     if (!lines.empty()) {
-      char size[20];
-      std::snprintf(size, sizeof size, "%zx\r\n", lines.size());
-      std::string chunk = size + lines + "\r\n";
+      std::string chunk = base::httpChunk(lines);
       co_await exchange.stream->write(chunk);
       continue;
     }

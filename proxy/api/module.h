@@ -40,7 +40,8 @@ struct ApiModule {
   ApiModule(Foundation& host, catalog::Context& c, auth::Module& auth, audit::Log& audit,
             scheduler::Module& placement, volumes::Module& volumes, overlay::Module& overlay,
             ingress::Module& ingress, health::Module& health, orchestrator::Module& orchestrator,
-            services::Module& services, storage::Module& storage, bool swarmApi);
+            services::Module& services, storage::Module& storage, rollouts::Rollouts& rollouts,
+            const cleanup::NeededImages& neededImages, bool swarmApi);
 
   const ApiContext shared;
   ObjectCalls objects;
@@ -49,6 +50,7 @@ struct ApiModule {
   CancelledStops stops;
   CreateCalls creates;
   RenameCalls renames;
+  RolloutCalls rolloutCalls;
   GlobalCalls globals;
   ContainerCalls containers;
   ImageCalls images;

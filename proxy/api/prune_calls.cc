@@ -8,6 +8,7 @@
 #include "base/url.h"
 #include "cluster/catalog/volume_record.h"
 #include "docker/protection.h"
+#include "operations/cleanup/image_removal.h"
 #include "proxy/api/protection_guard.h"
 #include "proxy/api/removal_rights.h"
 #include "proxy/http/respond.h"
@@ -69,8 +70,8 @@ base::Task<> PruneCalls::volumes(Exchange& exchange, RouteMatch match) {
                                               : pruneUnlocked(exchange, match, "volumes");
 }
 
-base::Task<> PruneCalls::pruneUnlocked(Exchange& exchange, RouteMatch match,
-                                       std::string_view kind) {
+PruneCalls::Query PruneCalls::readQuery(const Exchange& exchange, const RouteMatch& match,
+                                        std::string_view kind) const {
   std::optional<docker::FilteredQuery> query = docker::parseFilteredQuery(match.query);
   if (!query) throw base::ApiError(400, "invalid filter");
   std::vector<std::string> wanted = docker::takeNodeFilter(*query);
@@ -80,15 +81,63 @@ base::Task<> PruneCalls::pruneUnlocked(Exchange& exchange, RouteMatch match,
   base::Result<PruneRules> rules = pruneRules(*query, kind, version, std::time(nullptr));
   if (!rules.ok()) throw base::ApiError(400, rules.why());
   rules.value().clusterId = parts_.nodes.clusterId();
-  if (kind == "volumes") rules.value().keptVolumes = volumesOfServices();
-  if (kind == "containers") rules.value().keptTasks = tasksThatNeedContainers();
+  std::vector<cluster::Node> nodes = parts_.nodes.nodes();
+  std::erase_if(nodes, [&](const cluster::Node& each) {
+    return !each.up || !docker::wantsNode(wanted, each.id.text(), each.name);
+  });
+  return {std::move(rules.value()), std::move(nodes)};
+}
+
+// An engine knows only its own containers, and would delete the image of a rollback.
+base::Task<> PruneCalls::images(Exchange& exchange, RouteMatch match) {
+  const cleanup::KeptCopies kept = parts_.neededImages.copiesToKeep();
+  if (kept.empty()) co_return co_await parts_.all.prune(exchange, match, "images");
+  Query query = readQuery(exchange, match, "images");
+  PrunedImages pruned;
+  base::Scope pruning(base::tellFaults(parts_.log, "prune"));
+  for (const cluster::Node& node : query.nodes) {
+    query.rules.keptImages = kept.contains(node.id) ? kept.at(node.id) : std::set<std::string>();
+    for (const auto& [id, entry] : parts_.index.of(node.id))
+      query.rules.keptImages.insert(entry->second.imageId);
+    pruning.spawn(pruneImages(node, query.rules, pruned));
+  }
+  while (!pruning.empty()) co_await pruning.taskEnded().wait();
+  base::JsonWriter json;
+  json.object().list("ImagesDeleted");
+  for (const std::string& each : pruned.entries) json.raw(each);
+  json.endList().member("SpaceReclaimed", pruned.reclaimed);
+  const std::string body = json.endObject().text() + "\n";
+  co_await sendJson(exchange, 200, parts_.local.commonHeaders(), body);
+}
+
+base::Task<> PruneCalls::pruneImages(cluster::Node node, PruneRules rules, PrunedImages& pruned) {
+  base::HttpCall listing = base::httpGet("/images/json?shared-size=1", diskTimeout, parts_.maxBody);
+  const catalog::NodeReply listed = co_await parts_.nodeClient.call(node, std::move(listing));
+  if (!listed.done) {
+    parts_.log.warn("node was not pruned", {{"node", node.name}, {"reason", listed.why()}});
+    co_return;
+  }
+  const std::vector<PrunableImage> candidates = prunableImages(listed.body, rules);
+  for (const PrunableImage& image : candidates) {
+    const cleanup::ImageRemoval removal =
+        co_await cleanup::removeImage(parts_.nodeClient, node, image.id, image.tags);
+    if (removal.status.ok()) pruned.reclaimed += image.size;
+    for (const std::string& each : removal.entries) {
+      if (std::ranges::count(pruned.entries, each) == 0) pruned.entries.push_back(each);
+    }
+  }
+}
+
+base::Task<> PruneCalls::pruneUnlocked(Exchange& exchange, RouteMatch match,
+                                       std::string_view kind) {
+  Query query = readQuery(exchange, match, kind);
+  if (kind == "volumes") query.rules.keptVolumes = volumesOfServices();
+  if (kind == "containers") query.rules.keptTasks = tasksThatNeedContainers();
 
   std::vector<Prunable> removed;
   base::Scope pruning(base::tellFaults(parts_.log, "prune"));
-  for (const cluster::Node& node : parts_.nodes.nodes()) {
-    if (node.up && docker::wantsNode(wanted, node.id.text(), node.name))
-      pruning.spawn(pruneNode(exchange, node, kind, rules.value(), removed));
-  }
+  for (const cluster::Node& node : query.nodes)
+    pruning.spawn(pruneNode(exchange, node, kind, query.rules, removed));
   while (!pruning.empty()) co_await pruning.taskEnded().wait();
 
   uint64_t reclaimed = 0;

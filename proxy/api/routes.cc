@@ -196,7 +196,7 @@ constexpr Route table[] = {
     {"POST", "/images/create", "image.pull", inCluster<&ImageCalls::pull>,
      changesContainers | takesForm},
     {"POST", "/images/load", "image.load", engine, changesContainers},
-    {"POST", "/images/prune", "image.prune", inCluster<&ImageCalls::prune>,
+    {"POST", "/images/prune", "image.prune", inCluster<&PruneCalls::images>,
      changesContainers | takesForm},
     {"POST", "/images/{name...}/push", "image.push", inCluster<&ImageCalls::push>, takesForm},
     {"POST", "/images/{name...}/tag", "image.tag", inCluster<&ImageCalls::tag>,

@@ -1,8 +1,5 @@
 #include "proxy/api/snapshot_calls.h"
 
-#include <array>
-#include <cstdio>
-
 #include "base/http_heads.h"
 #include "base/url.h"
 #include "proxy/http/respond.h"
@@ -54,9 +51,7 @@ base::Task<> SnapshotCalls::sendChunk(Exchange& exchange, std::string bytes) {
     base::appendDate(chunk);
     chunk += "Connection: close\r\nTransfer-Encoding: chunked\r\n\r\n";
   }
-  std::array<char, 20> size{};
-  std::snprintf(size.data(), size.size(), "%zx\r\n", bytes.size());
-  chunk.append(size.data()).append(bytes).append("\r\n");
+  chunk += base::httpChunk(bytes);
   co_await exchange.stream->write(chunk);
 }
 

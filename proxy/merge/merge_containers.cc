@@ -5,6 +5,7 @@
 #include "docker/asked_image.h"
 #include "docker/protection.h"
 #include "proxy/merge/merge_filters.h"
+#include "proxy/merge/retiring_filter.h"
 
 namespace proxy {
 namespace {
@@ -98,6 +99,7 @@ void collect(const ContainerListPlan& plan, const catalog::NodeAnswer& node, boo
              std::vector<Listed>& all) {
   Side before(plan.beforeAt, node);
   Side since(plan.sinceAt, node);
+  const bool isForCompose = hidesRetiring(plan.rest);
   std::vector<std::string_view> elements = catalog::listOf(node);
   for (size_t i = 0; i < elements.size(); i++) {
     Listed each{&node, catalog::objectOf(node, elements[i], "an entry of its list"), 0};
@@ -114,7 +116,8 @@ void collect(const ContainerListPlan& plan, const catalog::NodeAnswer& node, boo
     bool cutBySince = since.cuts() && since.place(each) != Side::Place::before;
     if (cutByBefore || cutBySince) continue;
     if (plan.images && !plan.images->contains(imageOf(each.entry))) continue;
-    if (hasMark(each.entry, plan.hiddenMark)) continue;
+    if (hasMark(each.entry, plan.hiddenMark) || (isForCompose && isRetiringEntry(each.entry)))
+      continue;
     docker::showAskedImage(each.entry);
     if (!live && !matchesFilters(each.entry.original(), plan.rest.filters)) continue;
     all.push_back(std::move(each));

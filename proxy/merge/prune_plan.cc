@@ -5,6 +5,7 @@
 #include "base/duration.h"
 #include "base/json.h"
 #include "cluster/catalog/network_record.h"
+#include "docker/internal_objects.h"
 #include "docker/version.h"
 #include "labels/protection_labels.h"
 #include "labels/quantity.h"
@@ -44,6 +45,9 @@ base::Result<PruneRules> pruneRules(const docker::FilteredQuery& query, std::str
     } else if (filter.name == "all" && kind == "volumes" && isSingle &&
                labels::parseBoolean(value)) {
       rules.takesNamedVolumes = rules.takesNamedVolumes || *labels::parseBoolean(value);
+    } else if (filter.name == "dangling" && kind == "images" && isSingle &&
+               labels::parseBoolean(value)) {
+      rules.takesTaggedImages = !*labels::parseBoolean(value);
     } else {
       return base::Status::failed("invalid filter '" + filter.name + "=" + value + "'");
     }
@@ -87,6 +91,26 @@ std::vector<Prunable> prunableVolumes(std::string_view usage, const PruneRules& 
     if (isCandidate && labels::protectionOf(each) == docker::Protection::none &&
         !rules.keptVolumes.contains(std::string(base::text(each, "Name"))))
       found.push_back({std::string(base::text(each, "Name")), base::number(*data, "Size")});
+  }
+  return found;
+}
+
+std::vector<PrunableImage> prunableImages(std::string_view list, const PruneRules& rules) {
+  std::vector<PrunableImage> found;
+  const rapidjson::Document json = base::parseJson(list);
+  for (const rapidjson::Value& each : base::elements(json)) {
+    const uint64_t size = base::number(each, "Size");
+    PrunableImage image{{std::string(base::text(each, "Id")),
+                         size - std::min(size, base::number(each, "SharedSize"))},
+                        base::texts(each, "RepoTags")};
+    std::erase_if(image.tags, [](const std::string& tag) {
+      return tag.starts_with("<none>") || tag.find('@') != tag.npos;
+    });
+    if ((image.tags.empty() || rules.takesTaggedImages) && !rules.keptImages.contains(image.id) &&
+        static_cast<int64_t>(base::number(each, "Created")) <= rules.until &&
+        passesPruneLabels(base::textMap(each, "Labels"), rules) &&
+        std::ranges::none_of(image.tags, docker::isInternalName))
+      found.push_back(std::move(image));
   }
   return found;
 }

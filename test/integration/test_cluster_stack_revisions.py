@@ -276,7 +276,7 @@ BOMB = "a0: &a0 [x, x]\n" + "".join(f"a{i}: &a{i} [{', '.join([f'*a{i - 1}'] * 9
     ("services: {a: {image: x, secrets: [s]}}\nsecrets: {s: {file: /etc/passwd}}", "was not sent"),
     ("services: {a: {image: x, configs: [s]}}\nconfigs: {s: {file: ../../../../etc/passwd}}", "was not sent"),
     ("services: {a: {image: x, secrets: [s]}}\nsecrets: {s: {environment: PATH}}", "PATH is not set"),
-    ("services: {a: {build: .}}", "service a: build is not supported"),
+    ("services: {a: {build: .}}", "service a has to be built"),
     ("services: {a: {image: x}, b: {image: x, volumes_from: [a]}}", "service b: volumes_from is not supported"),
     ("services: {a: {image: x, labels: [io.drover.helth.tcp=1]}}", "io.drover.helth.tcp"),
     ("services: {a: {image: x, ports: ['1:1']}, b: {image: x, ports: ['1:2']}}", "port 1/tcp is already published"),

@@ -54,8 +54,8 @@ def test_a_stack_follows_its_repository(cluster, git):
 
     assert await_commit(git.commit("site", {"README.md": "changes nothing"}))["Revision"] == 2
     broken = await_commit(git.commit("site", {"site/compose.yaml": "services: {app: {build: .}}"}))
-    assert broken["Revision"] == 2 and "build is not supported" in broken["Git"]["Error"]
-    assert "build is not supported" in plugin.error(one, "stack", "sync", "site")
+    assert broken["Revision"] == 2 and "has no file site/Dockerfile" in broken["Git"]["Error"]
+    assert "has no file site/Dockerfile" in plugin.error(one, "stack", "sync", "site")
     assert await_commit(git.commit("site", site(3)))["Git"]["Error"] == ""
     await_revision(two, "site", 3)
     assert all(TOKEN.partition(":")[2] not in each.log() for each in cluster)

@@ -164,6 +164,14 @@ audit_syslog_ca: /logs-ca
 history: off
 history_max_bytes: 64MiB
 compose_program: /opt/compose
+buildx_program: /opt/buildx
+build_timeout: 5m
+build_min_free: 2MiB
+cleanup: all
+cleanup_above: 70
+cleanup_unused_for: 2h
+cleanup_keep: [app, "tool:*"]
+cleanup_build_cache: 3MiB
 provider_dir: /opt/providers
 dns_fast_path: off
 )");
@@ -237,6 +245,14 @@ dns_fast_path: off
   want.connectTimeout = 1min;
   want.graceTime = 0ms;
   want.composeProgram = "/opt/compose";
+  want.buildxProgram = "/opt/buildx";
+  want.buildTimeout = 5min;
+  want.buildMinFree = size_t{2} << 20;
+  want.cleanupMode = cleanup::Mode::all;
+  want.cleanupAbove = 70;
+  want.cleanupUnusedFor = 2h;
+  want.cleanupKeep = {"app", "tool:*"};
+  want.cleanupBuildCache = size_t{3} << 20;
   want.providerDir = "/opt/providers";
   want.auditMode = audit::Mode::on;
   want.auditKeep = 720h;

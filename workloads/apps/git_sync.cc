@@ -6,6 +6,7 @@
 
 #include "base/fault.h"
 #include "workloads/apps/model/stopping.h"
+#include "workloads/apps/preview_checks.h"
 
 namespace apps {
 namespace {
@@ -19,12 +20,14 @@ std::string withoutVariableName(std::string warning) {
 
 }  // namespace
 
-GitSync::GitSync(Site site, Stacks& stacks, Git& git, Planner& planner, const StackAccess& access,
-                 ReportFailure reportFailure)
+GitSync::GitSync(Site site, Stacks& stacks, Git& git, Planner& planner, Builds& builds,
+                 Previews& previews, const StackAccess& access, ReportFailure reportFailure)
     : site_(site),
       stacks_(stacks),
       git_(git),
       planner_(planner),
+      builds_(builds),
+      previews_(previews),
       access_(access),
       reportFailure_(std::move(reportFailure)),
       controller_(site.context, {.name = "git", .runsOn = catalog::RunsOn::leader},
@@ -32,6 +35,9 @@ GitSync::GitSync(Site site, Stacks& stacks, Git& git, Planner& planner, const St
       tasks_(base::tellFaults(site.context.log, "Git syncs")) {
   stacks.onChange([this] { controller_.wake(); });
   site.services.webhooks.setGitStacks(*this);
+  builds.onInterrupted([this](const std::string& stack) {
+    if (!isPreview(site_.context.store, stack)) lookForCommit(stack);
+  });
 }
 
 void GitSync::requireLink(const std::string& stack) const {
@@ -50,14 +56,36 @@ void GitSync::poll() {
     base::Time& last = polledAt_.try_emplace(name, now).first->second;
     if (now >= last + stack.git->poll) {
       last = now;
-      if (!syncing_.contains(name)) startSync(name);
+      if (!syncing_.contains(name) || builds_.runningOf(name)) lookForCommit(name);
     }
     controller_.wakeAt(last + stack.git->poll);
   }
 }
 
 void GitSync::startSync(const std::string& stack) {
-  if (syncing_.insert_or_assign(stack, true).second) tasks_.spawn(keepSyncing(stack));
+  lookForCommit(stack);
+  tasks_.spawn(previews_.refresh(stack));
+}
+
+void GitSync::lookForCommit(const std::string& stack) {
+  if (syncing_.insert_or_assign(stack, true).second) return tasks_.spawn(keepSyncing(stack));
+  tasks_.spawn(cancelOutdatedBuild(stack));
+}
+
+// The sync that waits for the build then continues with the new commit.
+base::Task<> GitSync::cancelOutdatedBuild(std::string name) {
+  const std::optional<GitLink> link = stacks_.copyOf(name).git;
+  const std::optional<StackBuild> before = builds_.runningOf(name);
+  if (!link || !before || before->source != link->remote.text()) co_return;
+  try {
+    const Git::Head head = co_await git_.resolve(link->remote);
+    const std::optional<StackBuild> build = builds_.runningOf(name);
+    if (build && build->id == before->id && build->commit != head.commit)
+      co_await builds_.cancel(name, "commit " + head.commit.substr(0, 12) + " has arrived");
+  } catch (const base::ApiError& error) {
+    site_.context.log.debug("failed to look for a commit during a build",
+                            {{"stack", name}, {"reason", error.what()}});
+  }
 }
 
 // A push during a sync may come too late for it.
@@ -91,9 +119,15 @@ base::Task<> GitSync::syncNewCommit(std::string name) {
   std::string commit = stack.git->commit, error;
   try {
     const Git::Head head = co_await git_.resolve(stack.git->remote);
+    // Another node is deploying this commit, or a user is linking the stack to another source.
+    if (const std::optional<StackBuild> build = builds_.runningOf(name);
+        build && (build->commit == head.commit || build->source != stack.git->remote.text()))
+      co_return;
     if (head.commit != commit) {
       request.git->commit = head.commit;
       const api::Plan plan = co_await planner_.deploy(request);
+      // This build may have canceled that of a newer commit on another node.
+      if (plan.builds) syncing_[name] = true;
       for (const std::string& each : plan.warnings)
         site_.context.log.warn(
             "a commit was deployed with a warning",
@@ -103,6 +137,7 @@ base::Task<> GitSync::syncNewCommit(std::string name) {
     // An error that names the commit stays until the next one.
     if (stack.git->hasErrorOfCommit()) co_return;
   } catch (const base::ApiError& failure) {
+    if (failure.status() == buildCanceledStatus) co_return;
     error = failure.what();
     // A failure of the server or of the cluster is not the commit's, which is tried again.
     if (failure.status() < 500 && request.git->commit != commit) {

@@ -7,14 +7,15 @@
 #include <string>
 
 #include "workloads/apps/planner.h"
+#include "workloads/apps/previews.h"
 
 namespace apps {
 
 class GitSync : public services::GitStacks {
  public:
   // All must outlive it.
-  GitSync(Site site, Stacks& stacks, Git& git, Planner& planner, const StackAccess& access,
-          ReportFailure reportFailure);
+  GitSync(Site site, Stacks& stacks, Git& git, Planner& planner, Builds& builds, Previews& previews,
+          const StackAccess& access, ReportFailure reportFailure);
 
   // Deploys the commit that the ref names now. Returns the plan, and throws base::ApiError.
   base::Task<api::Plan> sync(DeployRequest request);
@@ -27,6 +28,8 @@ class GitSync : public services::GitStacks {
 
  private:
   void poll();
+  void lookForCommit(const std::string& stack);
+  base::Task<> cancelOutdatedBuild(std::string name);
   base::Task<> keepSyncing(std::string name);
   base::Task<> syncNewCommit(std::string name);
   base::Task<> recordResult(Stack stack, std::string commit, std::string error);
@@ -35,6 +38,8 @@ class GitSync : public services::GitStacks {
   Stacks& stacks_;
   Git& git_;
   Planner& planner_;
+  Builds& builds_;
+  Previews& previews_;
   const StackAccess& access_;
   const ReportFailure reportFailure_;
   std::map<std::string, base::Time> polledAt_;  // by stack

@@ -3,6 +3,7 @@
 #include "workloads/apps/checks.h"
 
 #include "base/fault.h"
+#include "docker/built_image.h"
 #include "docker/pseudo_image.h"
 #include "docker/registry_auth.h"
 #include "labels/text.h"
@@ -104,6 +105,7 @@ base::Task<> Checks::resolveImages(const Stack& stack, const DeployRequest& requ
     text = spec.setText(imagePath, image).text();
     plan.images.insert(image);
     if (docker::pseudoImageOf(image) != docker::PseudoImage::none) continue;  // droverd provides it
+    if (docker::isBuiltImage(image)) continue;
     const bool runs = !runningWith(name, image)[imagePath].IsNull();
     if (mode == ResolveImages::never || (mode == ResolveImages::changed && runs) ||
         lookups.contains(image))

@@ -1,5 +1,7 @@
 #include "workloads/apps/module.h"
 
+#include "workloads/apps/preview_routes.h"
+
 namespace apps {
 namespace {
 
@@ -9,6 +11,18 @@ ReportFailure failureReporter(base::Log& log, hooks::Module& hooks) {
     hooks.runner.tell(
         hooks.watch.made("deploy-failed", "stack " + stack + " could not be deployed: " + error));
   };
+}
+
+// A refusal is reported once, and anything else is tried again at the next check.
+base::Task<bool> deployWatchedImage(Planner& planner, ReportFailure report, std::string service,
+                                    std::string image) {
+  try {
+    co_return co_await planner.updateImage(service, image);
+  } catch (const base::ApiError& error) {
+    if (error.status() >= 500) throw;
+    report(planner.stackOf(service), "image " + image + ": " + error.what());
+  }
+  co_return true;
 }
 
 }  // namespace
@@ -34,11 +48,21 @@ Module::Module(catalog::Context& c, scheduler::Module& placement, overlay::Modul
       copies(site, stacks, stateDir),
       delivery(site, stacks, access, copies),
       mounts(site, stacks, copies, delivery),
-      planner(site, stacks, sources, checks, access, mounts, settings.composeProgram),
+      builtImages(site, orchestrator),
+      builder(c, git, builtImages, settings, stateDir),
+      builds(c, stacks, builder),
+      buildPlanner(site, stacks, git, builds, builtImages),
+      planner(site, stacks, sources, checks, access, mounts, buildPlanner, settings.composeProgram),
       edits(site, stacks, access),
+      previews(site, stacks, git, planner, builds, edits, failureReporter(c.log, hooks)),
       deployer(site, stacks, portProbes, edits, delivery, failureReporter(c.log, hooks)),
-      gitSync(site, stacks, git, planner, access, failureReporter(c.log, hooks)) {
+      gitSync(site, stacks, git, planner, builds, previews, access, failureReporter(c.log, hooks)) {
   addStackRoutes(*this);
+  addPreviewRoutes(*this);
+  services.imageWatch.setStacks(
+      [this, report = failureReporter(c.log, hooks)](std::string service, std::string image) {
+        return deployWatchedImage(planner, report, std::move(service), std::move(image));
+      });
 }
 
 }  // namespace apps

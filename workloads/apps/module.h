@@ -29,8 +29,13 @@ struct Module {
   ContentCopies copies;
   MountDelivery delivery;
   MountPlanner mounts;
+  BuiltImages builtImages;
+  Builder builder;
+  Builds builds;
+  BuildPlanner buildPlanner;
   Planner planner;
   StackEdits edits;
+  Previews previews;
   Deployer deployer;
   GitSync gitSync;
 };

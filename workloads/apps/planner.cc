@@ -1,5 +1,6 @@
 #include "workloads/apps/planner.h"
 
+#include <algorithm>
 #include <set>
 
 #include "base/sandbox.h"
@@ -7,6 +8,8 @@
 #include "workloads/apps/model/json_edit.h"
 #include "workloads/apps/model/loopback.h"
 #include "workloads/apps/model/lost_variables.h"
+#include "workloads/apps/model/stopping.h"
+#include "workloads/apps/preview_checks.h"
 #include "workloads/apps/tools/compose.h"
 
 namespace apps {
@@ -95,7 +98,13 @@ base::Task<> Planner::load(const DeployRequest& request, Draft& draft) {
   for (const auto* each : {&project.warnings, &loaded.warnings})
     draft.plan.warnings.insert(draft.plan.warnings.end(), each->begin(), each->end());
   checkVariables(request, loaded.warnings, draft);
-  co_await mounts_.map(request, project, loaded.json, draft);
+  const ProjectBuilds builds =
+      takeBuilds(request.stack, loaded.json, draft.content.source.buildsAll);
+  co_await mounts_.map(request, project, builds.json, draft);
+  const BuildPlanner::Project built{project, loaded.json, builds.services,
+                                    isPreview(site_.context.store, request.stack)};
+  if (built.isPreview) confinePreview(site_, access_, draft);
+  co_await builds_.provide(request, built, draft);
   draft.commit.reset();
   co_await checks_.resolveImages(draft.stack, request, draft.content.specs, draft.plan);
   checks_.pinLoopbackPorts(draft.content.specs, draft.plan);
@@ -279,12 +288,57 @@ base::Task<api::Plan> Planner::rollBack(DeployRequest request, std::optional<uin
                                  redactionFor(current, stacks_.content(current).source));
   draft.plan.warnings.emplace_back("a rollback does not restore the data in volumes");
   try {
+    co_await builds_.requireImages(draft.content.specs);
     co_await plan(request, draft);
     if (!request.isDryRun) co_await store(request, draft);
   } catch (const base::ApiError& error) {
     throw base::ApiError(error.status(), draft.redaction.apply(error.what()));
   }
   co_return shownPlan(draft.plan, draft.redaction);
+}
+
+std::string Planner::stackOf(const std::string& name) const {
+  const services::Service* service = stacks_.service(name);
+  return service ? std::string(base::text(JsonEdit(service->spec)["Labels"], stackLabel)) : "";
+}
+
+base::Task<bool> Planner::updateImage(std::string name, std::string image) {
+  const services::Service* service = stacks_.service(name);
+  const Stack* stack = stacks_.find(stackOf(name));
+  if (!service || !stack) co_return false;
+  DeployRequest request;
+  request.stack = stack->name;
+  request.author = "image watch";
+  request.message = "new image " + image + " for " + name;
+  request.isRestricted = stack->current().isRestricted;
+  request.isSync = true;
+  const auto hasFailedWithIt = [&request](const Revision& each) {
+    return each.state == Revision::State::failed && each.message == request.message;
+  };
+  if (std::ranges::any_of(stack->revisions, hasFailedWithIt)) co_return true;
+  const Revision current = stack->current();
+  // A new revision would also apply the changes of one that has not succeeded.
+  if (current.isUnderWay() ||
+      (current.state != Revision::State::deployed && current.author != request.author) ||
+      isStopped(service->spec))
+    throw base::ApiError(
+        503, "stack " + stack->name + " is stopped, or its last deploy has not succeeded");
+  Draft draft = begin(request);
+  draft.content = stacks_.content(current);
+  if (!draft.content.specs.services.contains(name)) co_return false;
+  draft.revision.commit = current.commit;
+  draft.revision.origin = current.origin;
+  draft.revision.rollsBackOnFailure = current.rollsBackOnFailure;
+  draft.redaction = redactionFor(current, draft.content.source);
+  std::string& spec = draft.content.specs.services.at(name);
+  spec = JsonEdit(spec).setText("TaskTemplate.ContainerSpec.Image", image).text();
+  try {
+    co_await plan(request, draft);
+    co_await store(request, draft);
+  } catch (const base::ApiError& error) {
+    throw base::ApiError(error.status(), draft.redaction.apply(error.what()));
+  }
+  co_return true;
 }
 
 }  // namespace apps

@@ -4,6 +4,7 @@
 // computes the plan, and stores a revision for the leader to apply. Nothing is written unless
 // every step passes. The functions return the plan, and throw base::ApiError.
 
+#include "workloads/apps/build_planner.h"
 #include "workloads/apps/checks.h"
 #include "workloads/apps/mount_planner.h"
 #include "workloads/apps/sources.h"
@@ -15,18 +16,24 @@ class Planner {
  public:
   // All must outlive it.
   Planner(Site site, Stacks& stacks, Sources& sources, Checks& checks, const StackAccess& access,
-          MountPlanner& mounts, std::string composeProgram)
+          MountPlanner& mounts, BuildPlanner& builds, std::string composeProgram)
       : site_(site),
         stacks_(stacks),
         sources_(sources),
         checks_(checks),
         access_(access),
         mounts_(mounts),
+        builds_(builds),
         composeProgram_(std::move(composeProgram)) {}
 
   base::Task<api::Plan> deploy(DeployRequest request);
   // Without `to`, it goes back to the last earlier revision that was deployed.
   base::Task<api::Plan> rollBack(DeployRequest request, std::optional<uint64_t> to);
+  // Stores the current revision again, with this image for one service. Returns false if no
+  // revision has the service.
+  base::Task<bool> updateImage(std::string service, std::string image);
+  // Returns an empty string for a service that is in no stack.
+  std::string stackOf(const std::string& name) const;
 
  private:
   Draft begin(const DeployRequest& request) const;
@@ -44,6 +51,7 @@ class Planner {
   Checks& checks_;
   const StackAccess& access_;
   MountPlanner& mounts_;
+  BuildPlanner& builds_;
   const std::string composeProgram_;
 };
 

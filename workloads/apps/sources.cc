@@ -227,6 +227,7 @@ base::Task<docker::ComposeProject> Sources::read(const DeployRequest& request, D
     source.environment.clear();
   }
   if (request.hasProfiles) source.profiles = given.profiles;
+  source.buildsAll = request.buildsAll.value_or(source.buildsAll);
   for (const std::string& each : request.unset) source.variables.erase(each);
   const bool keepsFiles = !request.git && !request.origin && given.files.empty();
   if (keepsFiles) {

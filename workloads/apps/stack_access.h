@@ -36,8 +36,10 @@ class StackAccess {
   base::Task<std::vector<std::string>> warningsOf(const Stack& stack,
                                                   const StackSpecs& wanted) const;
 
- private:
+  // Applies the allow-list to all parts.
   allowlist::Verdict judge(const StackSpecs& specs) const;
+
+ private:
   base::Task<> admit(const StackSpecs& wanted, const Change& change) const;
   services::Service serviceOf(const std::string& spec) const;
 

@@ -155,6 +155,46 @@ base::Task<api::MissingObjects> receiveObjects(Module& module, const catalog::Ap
   co_return first;
 }
 
+std::vector<api::Build> listBuilds(const Module& module, const std::string& name) {
+  const std::vector<StackBuild> builds = module.builds.of(name);
+  if (builds.empty() && module.stacks.services(name).empty()) module.stacks.get(name);
+  return {builds.begin(), builds.end()};
+}
+
+// The revision of a build that ends later would undo these changes.
+base::Task<> stopStack(Module& module, const catalog::ApiRequest& request) {
+  co_await module.edits.setStopped(request.object, true, request.liftsProtection,
+                                   services::rightsOf(request.principal));
+  co_await module.builds.cancel(request.object, "the stack was stopped");
+}
+
+base::Task<api::Plan> rollBackStack(Module& module, const catalog::ApiRequest& request,
+                                    const api::Deploy& body) {
+  api::Plan plan = co_await module.planner.rollBack(readDeployRequest(request, body),
+                                                    revisionParameter(request.query, "to"));
+  if (plan.revision != 0)
+    co_await module.builds.cancel(request.object, "the stack was rolled back");
+  co_return plan;
+}
+
+base::Task<> removeStack(Module& module, const catalog::ApiRequest& request) {
+  const std::string& name = request.object;
+  const Stack* stack = module.stacks.find(name);
+  if (stack && !request.principal.isAdmin()) requireAdminsLinkStays(*stack, {});
+  if (const auto previews = module.previews.find(name); previews && previews->second.isEnabled)
+    throw base::ApiError(
+        409, "stack " + name +
+                 " has previews; remove them with \"docker drover stack preview disable " + name +
+                 "\"");
+  // The first deploy of a stack may still be building.
+  const bool isOnlyBuilding =
+      !stack && module.stacks.services(name).empty() && module.builds.runningOf(name);
+  if (!isOnlyBuilding)
+    co_await module.edits.remove(name, request.liftsProtection,
+                                 services::rightsOf(request.principal));
+  co_await module.builds.cancel(name, "the stack was removed");
+}
+
 }  // namespace
 
 void addStackRoutes(Module& m) {
@@ -178,6 +218,16 @@ void addStackRoutes(Module& m) {
               catalog::Target::stack,
               "Returns the files and variables of a revision, passwords included."},
              [&m](const Request& request) { return showFiles(m, request); });
+  routes.add({"GET", "/drover/stacks/{name}/builds", "stack.read", catalog::Target::viewed,
+              "Lists the last ten builds of a stack from Git, the newest first."},
+             [&m](const Request& request) { return listBuilds(m, request.object); });
+  routes.add({"GET", "/drover/stacks/{name}/build-log?build!&offset:integer", "service.logs",
+              catalog::Target::stack, "Returns the output of a build."},
+             [&m](const Request& request) {
+               const auto offset =
+                   static_cast<uint64_t>(request.query.number("offset").value_or(0));
+               return m.builds.readLog(request.object, request.query.value("build"), offset);
+             });
   routes.add({"GET", "/drover/stacks/{name}/export", "stack.deploy", catalog::Target::stack,
               "Returns a Compose file that is generated from the running services."},
              [&m](const Request& request) { return exportFile(m.stacks, request.object); });
@@ -203,10 +253,7 @@ void addStackRoutes(Module& m) {
        "/drover/stacks/{name}/rollback?to:integer&dry-run:boolean&force:boolean&version:integer",
        "stack.deploy", catalog::Target::stack,
        "Stores an earlier revision as a new one, and returns its plan.", maxRollbackBody},
-      [&m](const Request& request, const auto& body) {
-        return m.planner.rollBack(readDeployRequest(request, body),
-                                  revisionParameter(request.query, "to"));
-      });
+      [&m](const Request& request, const auto& body) { return rollBackStack(m, request, body); });
   routes.add<api::Deploy>(
       {"POST",
        "/drover/stacks/{name}/sync?dry-run:boolean&force:boolean&version:integer&resolve-image",
@@ -217,10 +264,7 @@ void addStackRoutes(Module& m) {
       });
   routes.add({"POST", "/drover/stacks/{name}/stop", "stack.update", catalog::Target::stack,
               "Removes all tasks of a stack, and keeps the replica counts.", 0, 204},
-             [&m](const Request& request) {
-               return m.edits.setStopped(request.object, true, request.liftsProtection,
-                                         services::rightsOf(request.principal));
-             });
+             [&m](const Request& request) { return stopStack(m, request); });
   routes.add({"POST", "/drover/stacks/{name}/start", "stack.update", catalog::Target::stack,
               "Starts a stopped stack.", 0, 204},
              [&m](const Request& request) {
@@ -230,12 +274,7 @@ void addStackRoutes(Module& m) {
   routes.add({"DELETE", "/drover/stacks/{name}", "stack.remove", catalog::Target::stack,
               "Removes a stack's services, networks, secrets, configs and revisions. Volumes stay.",
               0, 204},
-             [&m](const Request& request) {
-               const Stack* stack = m.stacks.find(request.object);
-               if (stack && !request.principal.isAdmin()) requireAdminsLinkStays(*stack, {});
-               return m.edits.remove(request.object, request.liftsProtection,
-                                     services::rightsOf(request.principal));
-             });
+             [&m](const Request& request) { return removeStack(m, request); });
 }
 
 }  // namespace apps

@@ -7,6 +7,7 @@
 #include "workloads/apps/model/json_edit.h"
 #include "workloads/apps/model/stopping.h"
 #include "workloads/apps/port_checks.h"
+#include "workloads/orchestrator/images/transfer_progress.h"
 #include "workloads/services/node/service_ingress.h"
 #include "workloads/services/plan/places.h"
 #include "workloads/services/spec/predefined_networks.h"
@@ -203,7 +204,13 @@ ServiceProgress Stacks::progressOf(const services::Service& service,
   if (now.reachProblem.empty() && wantsTasks(service.spec))
     now.reachProblem = ports.containerOn(service.ports, service.spec);
   if (now.reachProblem.empty()) now.reachProblem = seen.reachProblem;
-  return apps::progressOf(service, tasksOf(site_, service), now);
+  ServiceProgress progress = apps::progressOf(service, tasksOf(site_, service), now);
+  if (progress.state != ServiceProgress::State::starting) return progress;
+  std::string transfers = orchestrator::describeTransfers(
+      site_.context.nodes, site_.context.records,
+      plainText(JsonEdit(service.spec)["TaskTemplate.ContainerSpec.Image"]));
+  if (!transfers.empty()) progress.message = std::move(transfers);
+  return progress;
 }
 
 std::vector<ServiceProgress> Stacks::progress(const std::string& name,

@@ -34,7 +34,12 @@ inline constexpr EventKind eventKinds[] = {
     {"volume-lost", "A volume is missing, empty or replaced on its home. Its copies are kept."},
     {"volume-policy-invalid",
      "The storage labels of a volume contradict each other, so its last valid policy applies."},
-    {"deploy-failed", "A revision of a stack failed, or a commit could not be deployed."},
+    {"deploy-failed",
+     "A revision of a stack failed, a commit could not be deployed, or the successor of a Compose "
+     "container did not become ready."},
+    {"image-available",
+     "The registry has a new image for a service or container with "
+     "`io.drover.image.action=notify`."},
     {"provider-failed", "The provider of a node pool or of a DNS zone keeps failing."},
     {"alert-firing", "An alert has started to fire, or its silence has ended."},
     {"alert-resolved", "An alert that was sent as `alert-firing` no longer fires."},

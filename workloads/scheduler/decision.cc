@@ -2,9 +2,11 @@
 
 #include "base/hash.h"
 #include "cluster/catalog/moving_name.h"
+#include "cluster/catalog/retiring_name.h"
 #include "docker/image_reference.h"
 #include "labels/fields.h"
 #include "labels/text.h"
+#include "labels/update_labels.h"
 #include "workloads/scheduler/place.h"
 #include "workloads/scheduler/units.h"
 
@@ -59,6 +61,14 @@ bool isSpokenOf(const labels::Rule& rule, const Container& container) {
   return spoken;
 }
 
+// After a failed rollout, the container that serves is older than the one that is replaced.
+bool isPredecessor(const Decision& decision, const Container& container) {
+  return &container == decision.replaced ||
+         (container.node == decision.replaced->node &&
+          catalog::parseRetiringName(container.name, container.id) &&
+          labels::identityOf(container.labels) == decision.policy.identity);
+}
+
 }  // namespace
 
 Decision::Decision(const labels::Policy& policy, const World& world, const Options& options)
@@ -77,6 +87,7 @@ Decision::Decision(const labels::Policy& policy, const World& world, const Optio
   addRules(policy.constraints, constraints);
   addRules(policy.affinities, affinities);
   addDependencies();
+  addOverlap();
   addSidekicks();
   addVolumes();
   addNetworks();
@@ -112,6 +123,20 @@ void Decision::addDependencies() {
       missing = name;
     }
   }
+}
+
+void Decision::addOverlap() {
+  if (!replaced || !labels::startsFirst(policy.labels) || isAway(world, replaced)) return;
+  world.eachContainer([this](const Container& each) {
+    overlaps = overlaps || (each.running && isPredecessor(*this, each));
+  });
+  if (!overlaps) return;
+  reservedBesides = world.node(replaced->node)->reserved;
+  if (leavesForGood()) return;
+  dependencies.push_back({"container " + labels::shown(replaced->name) +
+                              ", which serves until this one is ready (" +
+                              labels::updateOrderLabel + "),",
+                          only(world, *replaced)});
 }
 
 // Whether the node of the one that it replaces is lost, or that one is being moved or healed. Where
@@ -257,6 +282,10 @@ void Decision::countDomains() {
   for (Slot slot = 0; slot < hasLabel.size(); slot++) {
     if (!hasLabel[slot]) ofDomain[slot] = rest;
   }
+}
+
+bool isOverlapped(const Decision& decision, const Container& container) {
+  return decision.overlaps && isPredecessor(decision, container);
 }
 
 uint64_t containersOn(const Decision& decision, const NodeInfo& node) {

@@ -40,6 +40,8 @@ struct Decision {
 
   // The container that this one takes the place of: it does not compete with its successor.
   const Container* replaced = nullptr;
+  // It runs beside `replaced`, or beside an earlier predecessor, until it is ready.
+  bool overlaps = false;
   labels::Resources reservedBesides;  // on its node, by others
   std::vector<Tally> constraints, affinities, whitelist, preferences;
   std::vector<Pin> dependencies, volumes, networks, plugins;
@@ -56,6 +58,7 @@ struct Decision {
  private:
   void addRules(const std::vector<labels::Rule>& rules, std::vector<Tally>& hard);
   void addDependencies();
+  void addOverlap();
   void addSidekicks();
   void addVolumes();
   void addNetworks();
@@ -67,6 +70,8 @@ struct Decision {
   bool isMetByItself(const labels::Rule& rule) const;
 };
 
+// Returns whether the container is one that the new container runs beside until it is ready.
+bool isOverlapped(const Decision& decision, const Container& container);
 // Containers on the node that compete.
 uint64_t containersOn(const Decision& decision, const NodeInfo& node);
 // What is reserved on the node by those that compete.

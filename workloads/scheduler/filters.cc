@@ -193,7 +193,7 @@ bool hasSlots(const Decision& decision, const NodeInfo& node, std::string* why) 
 // Whether the node's port at this place is in the container's way.
 bool competes(const Decision& decision, const NodeInfo& node, size_t place) {
   const Container* holder = node.portHolders[place];
-  if (holder == decision.replaced) return false;
+  if (holder == decision.replaced || isOverlapped(decision, *holder)) return false;
   if (decision.ignoresPortsOfProject) {
     const labels::Identity &own = decision.policy.identity,
                            other = labels::identityOf(holder->labels);
@@ -214,7 +214,8 @@ labels::TakenPorts competingPorts(const Decision& decision, const NodeInfo& node
 const labels::PortRequest* unmetOn(const Decision& decision, const NodeInfo& node,
                                    std::string_view ip) {
   const Container* replaced = decision.replaced;
-  const bool freesPorts = replaced && !replaced->ports.empty() && replaced->node == node.facts.id;
+  const bool freesPorts = replaced && (!replaced->ports.empty() || decision.overlaps) &&
+                          replaced->node == node.facts.id;
   if (!freesPorts && !decision.ignoresPortsOfReplicas && !decision.ignoresPortsOfProject)
     return labels::unmetPort(decision.policy.ports, node.ports, ip);
   return labels::unmetPort(decision.policy.ports, competingPorts(decision, node), ip);

@@ -1,5 +1,6 @@
 #include "workloads/scheduler/place.h"
 
+#include "docker/joined_ports.h"
 #include "workloads/scheduler/decision.h"
 #include "workloads/scheduler/filters.h"
 
@@ -23,6 +24,20 @@ const Filter* firstThatFails(const Decision& decision, const NodeInfo& node) {
   return nullptr;
 }
 
+// A predecessor that has joined its ports leaves those of the engine to its successor.
+bool sharesPortWithPredecessor(const Decision& decision, const NodeInfo& node) {
+  if (!decision.overlaps) return false;
+  for (size_t i = 0; i < node.ports.size(); i++) {
+    const auto isWanted = [&use = node.ports[i]](const labels::PortRequest& each) {
+      return !each.leavesChoice() && each.first == use.port && each.protocol == use.protocol;
+    };
+    if (isOverlapped(decision, *node.portHolders[i]) && !docker::joinedPortOf(node.ports[i].ip) &&
+        std::ranges::any_of(decision.policy.ports, isWanted))
+      return true;
+  }
+  return false;
+}
+
 Candidate candidateOf(const Decision& decision, const Ranked& ranked) {
   const NodeInfo& node = *ranked.node;
   Candidate candidate{node.facts.id, node.facts.name, ranked.score, reasonFor(decision, node), ""};
@@ -32,7 +47,8 @@ Candidate candidateOf(const Decision& decision, const Ranked& ranked) {
   const std::string& number = decision.policy.identity.number;
   const bool isFurtherReplica =
       decision.ofGroup[node.slot] > 0 && !decision.replaced && !number.empty() && number != "1";
-  candidate.joinsPorts = (decision.ignoresPortsOfReplicas || isFurtherReplica) &&
+  candidate.joinsPorts = (decision.ignoresPortsOfReplicas || isFurtherReplica ||
+                          sharesPortWithPredecessor(decision, node)) &&
                          node.rules.ips.empty() && canJoinPorts(decision);
   return candidate;
 }

@@ -34,6 +34,11 @@ def at_once(condition, what="the condition"):
     return wait_until(condition, 0, what=what)
 
 
+def listed_images(direct):
+    """With the containerd store, the list fails while another client removes an image."""
+    return wait_until(lambda: [each for each in [direct.get("/images/json")] if each.status == 200])[0].json()
+
+
 def clean(direct, keep_label="itest.keep", images=True):
     """Removes every container, network, volume and image that is not part of a fresh lab host.
 
@@ -48,7 +53,7 @@ def clean(direct, keep_label="itest.keep", images=True):
             direct.call("DELETE", f"/networks/{network['Id']}")
     for volume in direct.get("/volumes").json()["Volumes"] or []:
         direct.call("DELETE", f"/volumes/{volume['Name']}?force=1")
-    for image in direct.get("/images/json").json() if images else ():
+    for image in listed_images(direct) if images else ():
         # One that has lost its tags is listed as <none>:<none>, which is no name.
         tags = [tag for tag in image["RepoTags"] or [] if tag != "<none>:<none>"]
         for tag in tags or [image["Id"]]:

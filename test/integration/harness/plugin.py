@@ -1,21 +1,24 @@
 """Runs `docker drover` through the real Docker CLI."""
 
+import contextlib
 import dataclasses
 import json
+import subprocess
 
 from harness import toolchain
 from harness.droverd import PLUGIN
 
 
 def with_plugin(endpoint):
-    """Returns the endpoint with a DOCKER_CONFIG that has the plugin, and Compose where it is available."""
+    """Returns the endpoint with a DOCKER_CONFIG that has the plugin, and Compose and Buildx where they are available."""
     directory = endpoint.config_dir.with_name("plugin-config")
     plugins = directory / "cli-plugins"
     if not plugins.exists():
         plugins.mkdir(parents=True)
         (plugins / "docker-drover").symlink_to(PLUGIN)
         if toolchain.IS_CURRENT:
-            (plugins / "docker-compose").symlink_to(toolchain.TOOLS / "cli-plugins/docker-compose")
+            for name in ("docker-compose", "docker-buildx"):
+                (plugins / name).symlink_to(toolchain.TOOLS / "cli-plugins" / name)
     return dataclasses.replace(endpoint, config_dir=directory)
 
 
@@ -26,6 +29,16 @@ def run(node, *args, status=0, **options):
     print(f"$ docker drover {' '.join(map(str, args))}\n{out}{err}", end="")
     assert status in (None, done.returncode), f"exit status {done.returncode}: {out}{err}"
     return out, err
+
+
+@contextlib.contextmanager
+def started(node, *args):
+    """Runs `docker drover ARGS` in the background, and yields its process."""
+    with subprocess.Popen(["docker", "drover", *args], env=with_plugin(node.api).env()) as process:
+        try:
+            yield process
+        finally:
+            process.kill()
 
 
 def drover(node, *args, **options):

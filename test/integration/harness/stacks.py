@@ -20,6 +20,11 @@ def compose_option():
     return f"--compose-program={folder}/usr/libexec/docker/cli-plugins/docker-compose"
 
 
+def buildx_option():
+    """Returns the flag that gives droverd the toolchain's Buildx."""
+    return f"--buildx-program={toolchain.TOOLS}/cli-plugins/docker-buildx"
+
+
 def write(folder, files):
     for name, content in files.items():
         (folder / name).parent.mkdir(parents=True, exist_ok=True)

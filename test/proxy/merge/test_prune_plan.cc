@@ -58,3 +58,23 @@ Test(prune_plan, bad_input_prunes_nothing) {
     cr_expect_eq(prunedIds("containers", "{}", bad) + prunedIds("volumes", "{}", bad), "", "%s",
                  bad);
 }
+
+Test(prune_plan, tagged_images_need_dangling_false_and_needed_ones_stay) {
+  const char* list = R"([
+      {"Id":"d","RepoTags":["<none>:<none>"],"Created":100},
+      {"Id":"e","RepoTags":["app@sha256:1"],"Created":990,"Labels":{"x":"1"}},
+      {"Id":"t","RepoTags":["app:1"],"Created":100},
+      {"Id":"K"}, {"Id":"I","RepoTags":["drover.storage.worker:1"]}])";
+  const char* cases[][2] = {{"filters={}", "de"},
+                            {R"(filters={"dangling":["true"],"label":["x"]})", "e"},
+                            {R"(filters={"dangling":["false"]})", "det"},
+                            {R"(filters={"dangling":["false"],"until":["1m"]})", "dt"}};
+  for (const auto& [query, expected] : cases) {
+    proxy::PruneRules rules =
+        proxy::pruneRules(*docker::parseFilteredQuery(query), "images", "1.44", 1000).value();
+    rules.keptImages = {"K"};
+    std::string ids;
+    for (const proxy::PrunableImage& each : prunableImages(list, rules)) ids += each.id;
+    cr_expect_eq(ids, expected, "%s", query);
+  }
+}

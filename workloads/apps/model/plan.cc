@@ -326,6 +326,7 @@ api::Plan shownPlan(const Plan& plan, const Redaction& redaction) {
   for (const std::string& each : plan.warnings) {
     if (seen.insert(each).second) shown.warnings.push_back(redaction.apply(each));
   }
+  if (!plan.builds.empty()) shown.builds = plan.builds;
   shown.images.assign(plan.images.begin(), plan.images.end());
   return shown;
 }

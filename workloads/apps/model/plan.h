@@ -53,6 +53,7 @@ struct Plan {
   // What keeps the deploy from being done, for a dry run. The conflicts are by local path.
   std::vector<std::string> needsForce = {};
   std::map<std::string, std::string> conflicts = {};
+  std::vector<api::PlannedBuild> builds = {};
   bool changesAnything() const;
 };
 

@@ -5,6 +5,7 @@
 #include <set>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "workloads/apps/model/stack.h"
 
@@ -19,6 +20,7 @@ class Redaction {
   // Adds the variables with such names, also those that the files assign.
   void add(const Source& source);
 
+  std::vector<std::string> secrets() const { return {secrets_.begin(), secrets_.end()}; }
   std::string apply(std::string text) const;
 
  private:

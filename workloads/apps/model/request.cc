@@ -111,6 +111,9 @@ void readDeployBody(const api::Deploy& body, DeployRequest& request) {
     }
   }
   request.hasProfiles = body.profiles.has_value();
+  request.buildsAll = body.buildsAll;
+  request.builtImages = body.builtImages;
+  if (!request.builtImages.empty() && !hasFiles) refuseRequest("BuiltImages needs Files");
   if (body.git) request.git = readGitLink(*body.git, request.author);
   if (request.git) request.git->remote.isRestricted = request.isRestricted;
   if (body.origin)

@@ -37,6 +37,8 @@ struct DeployRequest {
   std::optional<TemplateOrigin> origin;
   std::set<std::string> unset;  // variables
   bool hasProfiles = false;
+  std::optional<bool> buildsAll;                   // unset: as in the current revision
+  std::map<std::string, std::string> builtImages;  // the client's temporary tags, by service
   std::string message;
   std::optional<bool> rollsBackOnFailure;  // unset: as in the current revision
   docker::Variables registryAuth;

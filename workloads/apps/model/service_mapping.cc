@@ -6,6 +6,7 @@
 #include <tuple>
 
 #include "base/size.h"
+#include "labels/update_labels.h"
 #include "workloads/apps/model/mapping_parts.h"
 #include "workloads/services/spec/task_files.h"
 
@@ -63,12 +64,11 @@ class ServiceMapper {
 
  private:
   void mapImage() {
-    if (service_.text("image").empty())
-      service_.refuse(
-          "build is not supported in a stack; push the image and set image, or use \"docker "
-          "compose up\"");
+    if (service_.text("image").empty()) service_.refuse("it has neither image nor build");
     if (!service_.take("build").IsNull())
-      mapping_.warn(service_, "build has no effect in a stack; the image is pulled");
+      mapping_.warn(service_,
+                    "its image is pulled, because it has both image and build; to build it, deploy "
+                    "with --build");
     const std::string policy = service_.text("pull_policy");
     if (!policy.empty() && policy != "always" && policy != "missing" && policy != "if_not_present")
       mapping_.warn(service_, "pull_policy has no effect in a stack; each deploy looks up the tag");
@@ -215,7 +215,11 @@ class ServiceMapper {
     } else {
       service_.refuse("deploy.mode must be replicated, global, replicated-job or global-job");
     }
+    const Labels own = textMembers(service_.take("labels"));
     for (const char* policy : {"UpdateConfig", "RollbackConfig"}) {
+      if (labels::asksToStartFirst({own.begin(), own.end()}) &&
+          !base::member(spec_[policy], "Order") && !mode.ends_with("-job"))
+        spec_.setMember(policy, "Order", textValue("start-first"));
       if (spec_[policy].IsObject() && !base::member(spec_[policy], "Parallelism"))
         spec_.setMember(policy, "Parallelism", Json(1));
     }

@@ -163,6 +163,7 @@ void writeSource(base::JsonWriter& json, const Source& source) {
   json.members("Variables", source.variables).members("Environment", source.environment);
   if (source.envFiles.named) json.members("EnvFiles", *source.envFiles.named);
   if (!source.envFiles.outer.empty()) json.member("OuterEnvFile", source.envFiles.outer);
+  if (source.buildsAll) json.member("BuildsAll", true);
 }
 
 Source readSource(const rapidjson::Value& json) {
@@ -171,6 +172,7 @@ Source readSource(const rapidjson::Value& json) {
                 textMembers(at(json, "Environment"))};
   if (at(json, "EnvFiles").IsArray()) source.envFiles.named = base::texts(json, "EnvFiles");
   source.envFiles.outer = base::text(json, "OuterEnvFile");
+  source.buildsAll = base::isTrue(json, "BuildsAll");
   addBinaryFiles(source, base::textMap(json, "BinaryFiles"));
   return source;
 }
@@ -232,6 +234,7 @@ std::string encode(const Content& content) {
     json.members("Listings", mounts.listings).members("Volumes", mounts.volumes);
     json.members("Texts", mounts.texts).endObject();
   }
+  if (!content.images.empty()) json.raw("Builds", base::encodeJson(content.images));
   const docker::Files& files = content.source.files;
   for (const DataNames& names : dataKinds) {
     json.object(names.composeKey);
@@ -256,6 +259,7 @@ std::optional<Content> decodeContent(std::string_view text) {
   content.mounts = {plainText(json["Mounts.Directory"]), plainText(json["Mounts.Salt"]),
                     textMembers(json["Mounts.Listings"]), textMembers(json["Mounts.Volumes"]),
                     textMembers(json["Mounts.Texts"])};
+  content.images = base::decodeJson<BuiltImageMap>(json["Builds"]);
   content.specs.networks = textMembers(json["networks"]);
   content.specs.services = textMembers(json["services"]);
   for (const DataNames& names : dataKinds) {

@@ -10,6 +10,7 @@
 #include <string>
 #include <vector>
 
+#include "base/fields.h"
 #include "cluster/catalog/object_kind.h"
 #include "docker/compose_project.h"
 #include "workloads/apps/model/git_remote.h"
@@ -25,6 +26,7 @@ struct Source {
   docker::Variables variables;    // kept for later deploys
   docker::Variables environment;  // from the client's shell, for these files only
   docker::EnvFiles envFiles = {};
+  bool buildsAll = false;  // also the services that name an image
   bool operator==(const Source&) const = default;
 };
 
@@ -37,10 +39,19 @@ struct StoredMounts {
   std::map<std::string, std::string> texts;    // of small listings and trees, by their names
 };
 
+struct BuiltImage {
+  std::string name;  // see docker/built_image.h
+  std::string platform;
+  std::string definition = {};  // a hash of the service's `build`
+  void fields(base::Fields& f) { f("Image", name)("Platform", platform)("Definition", definition); }
+};
+using BuiltImageMap = std::map<std::string, BuiltImage>;  // by the service's key
+
 struct Content {
   Source source;
   StackSpecs specs;
   StoredMounts mounts = {};
+  BuiltImageMap images = {};
 };
 
 using ReplicaCounts = std::map<std::string, uint64_t>;  // by service

@@ -6,15 +6,16 @@
 #include <algorithm>
 
 #include "base/api_error.h"
-#include "base/carried_program.h"
 #include "base/sandbox.h"
 #include "base/yaml_tree.h"
+#include "docker/env_file.h"
 #include "docker/project_search.h"
 #include "labels/text.h"
 #include "workloads/apps/model/compose_errors.h"
 #include "workloads/apps/model/json_edit.h"
 #include "workloads/apps/model/mapping.h"
 #include "workloads/apps/model/working_directory.h"
+#include "workloads/apps/tools/cli_plugin.h"
 #include "workloads/apps/tools/shipped_files.h"
 
 namespace apps {
@@ -23,16 +24,7 @@ namespace {
 constexpr const char* pythonProgram = "/usr/bin/python3";
 
 std::string findCompose(std::string configured) {
-  if (!configured.empty()) {
-    if (::access(configured.c_str(), X_OK) == 0) return configured;
-    throw base::ApiError(501, "cannot run " + configured + "; check the setting compose_program");
-  }
-  for (const char* directory :
-       {"/usr/local/lib", "/usr/local/libexec", "/usr/lib", "/usr/libexec"}) {
-    std::string path = std::string(directory) + "/docker/cli-plugins/docker-compose";
-    if (::access(path.c_str(), X_OK) == 0) return path;
-  }
-  if (auto carried = base::carriedProgram("docker-compose")) return *carried;
+  if (auto found = findCliPlugin("compose", std::move(configured))) return *found;
   throw base::ApiError(501,
                        "Compose 2 is not installed on this node; install the package "
                        "docker-compose-plugin or docker-compose 2, or set compose_program");
@@ -50,21 +42,6 @@ void refuseYamlBombs(const docker::ComposeProject& project) {
     const auto parsed = base::parseYamlDocuments(text);
     if (parsed.status().code() == 413) throw base::ApiError(400, path + ": " + parsed.why());
   }
-}
-
-std::string envFileOf(const docker::Variables& variables) {
-  std::string file;
-  for (const auto& [name, value] : variables) {
-    if (!RE2::FullMatch(name, R"([\w.-]+)"))
-      throw base::ApiError(400, "a variable's name must have only letters, digits and \"_.-\"");
-    file += name + "=\"";
-    for (const char each : value) {
-      if (each == '\\' || each == '"' || each == '$' || each == '\n' || each == '\r') file += '\\';
-      file += each == '\n' ? 'n' : each == '\r' ? 'r' : each;
-    }
-    file += "\"\n";
-  }
-  return file;
 }
 
 // Returns the warnings of a program that has succeeded, and otherwise throws its error.
@@ -126,7 +103,7 @@ base::Task<std::vector<std::string>> convertRancherFiles(base::Loop& loop,
 std::vector<std::string> envFileOptions(const base::SandboxDirectory& directory,
                                         const docker::ComposeProject& project,
                                         const docker::EnvFiles& selected) {
-  const std::string text = envFileOf(project.variables);
+  const std::string text = docker::envFileOf(project.variables);
   const std::string own =
       *docker::resolvePath(docker::directoryOf(project.composeFiles.front()), ".env");
   if (std::ranges::none_of(project.files,

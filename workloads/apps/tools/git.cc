@@ -300,6 +300,20 @@ base::Task<Git::Head> Git::resolve(GitRemote remote) {
                                                              : " has no branch or tag " + ref));
 }
 
+base::Task<std::map<std::string, std::string>> Git::listRefs(GitRemote remote,
+                                                             std::vector<std::string> refs) {
+  const std::unique_ptr<GitSession> session = co_await open(std::move(remote));
+  std::vector<std::string> words{"ls-remote"};
+  refs.emplace_back("refs/heads/*");
+  const std::string listed = co_await session->runOnRemote(words, refs, gitLookupTimeout);
+  const RE2 line(std::string("(") + gitCommitPattern + ")\t(?:refs/heads/)?([^\n]+)\n",
+                 RE2::Latin1);
+  re2::StringPiece rest(listed);
+  std::map<std::string, std::string> commits;
+  for (std::string commit, name; RE2::Consume(&rest, line, &commit, &name);) commits[name] = commit;
+  co_return commits;
+}
+
 base::Task<GitCommit> Git::fetch(GitRemote remote, std::string id) {
   std::unique_ptr<GitSession> session = co_await open(remote);
   GitCommit commit(std::move(session));

@@ -70,6 +70,9 @@ class Git {
   std::string nameOfSecret(const std::string& reference) const;
   // Returns the commit that the remote's ref names now, without fetching it.
   base::Task<Head> resolve(GitRemote remote);
+  // Returns the commits of all branches, by their names, and of those `refs` that exist.
+  base::Task<std::map<std::string, std::string>> listRefs(GitRemote remote,
+                                                          std::vector<std::string> refs);
   base::Task<GitCommit> fetch(GitRemote remote, std::string commit);
 
  private:

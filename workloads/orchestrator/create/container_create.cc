@@ -433,6 +433,7 @@ base::Task<base::Status> ContainerCreate::fetchOrPull(std::string image, cluster
     base::HttpReply reply = co_await way.call(docker::pullCall(image, std::move(headers)));
     pulled = docker::pulled(reply);
   }
+  if (pulled.ok()) co_await images_.reportPull(image, to);
   if (pulled.ok() || sent.ok()) co_return pulled;
   co_return sent;
 }

@@ -7,6 +7,7 @@
 
 #include "base/json.h"
 #include "cluster/catalog/container_spec.h"
+#include "cluster/catalog/retiring_name.h"
 #include "docker/short_id.h"
 #include "labels/decode.h"
 #include "workloads/orchestrator/model/container_labels.h"
@@ -16,6 +17,7 @@
 namespace orchestrator {
 
 bool HealingRules::asks(const catalog::ContainerIndex::Entry& container) const {
+  if (catalog::isRetiring(container.first, container.second)) return false;
   // These follow their volume instead.
   if (parts_.scheduler.managedVolumeOf(container.first, &scheduler::ManagedVolume::failsOver))
     return false;

@@ -6,10 +6,12 @@
 #include "base/api_error.h"
 #include "base/json.h"
 #include "cluster/catalog/container_spec.h"
+#include "cluster/catalog/retiring_name.h"
 #include "docker/drawn_address.h"
 #include "docker/heads.h"
 #include "docker/protection.h"
 #include "labels/decode.h"
+#include "labels/update_labels.h"
 #include "overlay/model/endpoint_config.h"
 #include "workloads/orchestrator/model/container_labels.h"
 #include "workloads/orchestrator/model/healed.h"
@@ -77,10 +79,11 @@ bool isHealthy(std::string_view inspection) {
   return condition.running && (condition.health.empty() || condition.health == "healthy");
 }
 
-base::Task<base::Result<Unit>> ContainerMove::run(Unit unit, cluster::Node from, cluster::Node to) {
+base::Task<base::Result<Unit>> ContainerMove::run(Unit unit, cluster::Node from, cluster::Node to,
+                                                  const Update* update) {
   base::Status fault;
   try {
-    co_return co_await attempt(std::move(unit), std::move(from), std::move(to));
+    co_return co_await attempt(std::move(unit), std::move(from), std::move(to), update);
   } catch (const std::exception& failed) {
     fault = base::Status::failed(failed.what());
   }
@@ -88,12 +91,13 @@ base::Task<base::Result<Unit>> ContainerMove::run(Unit unit, cluster::Node from,
 }
 
 base::Task<base::Result<Unit>> ContainerMove::attempt(Unit unit, cluster::Node from,
-                                                      cluster::Node to) {
+                                                      cluster::Node to, const Update* update) {
   Members members;
   base::Status done;
   for (size_t each = 0; each < unit.size() && done.ok(); each++) {
     Pair pair{{}, unit[each], from, {}, to};
-    base::Result<Member> made = co_await makeSuccessor(std::move(pair), members);
+    const Update* own = each == 0 ? update : nullptr;
+    base::Result<Member> made = co_await makeSuccessor(std::move(pair), members, own);
     done = made.status();
     if (made.ok()) members.push_back(std::move(made.value()));
   }
@@ -130,13 +134,17 @@ ContainerMove::Member ContainerMove::memberOf(Pair pair) const {
     member.version = spec->version;
     member.fixed = fixedAddresses(docker::CreateRequest(spec->value));
   }
-  member.stopsFirst = !member.fixed.empty() || (entry && isFenced(entry->second.labels));
+  const bool sharesNode = member.from.id == member.to.id && entry &&
+                          !labels::startsFirst(catalog::labelMapOf(entry->second));
+  member.stopsFirst =
+      sharesNode || !member.fixed.empty() || (entry && isFenced(entry->second.labels));
   return member;
 }
 
 // Not started. In place of the old ones of `before` it uses their successors.
-base::Task<base::Result<ContainerMove::Member>> ContainerMove::makeSuccessor(
-    Pair pair, const Members& before) {
+base::Task<base::Result<ContainerMove::Member>> ContainerMove::makeSuccessor(Pair pair,
+                                                                             const Members& before,
+                                                                             const Update* update) {
   const catalog::ContainerIndex::Entry* entry = parts_.index.find(pair.old).entry;
   const cluster::Record* spec = parts_.records.find(pair.from.id, catalog::specRecordOf(pair.old));
   if (!entry || entry->second.names.empty() || !spec)
@@ -154,12 +162,16 @@ base::Task<base::Result<ContainerMove::Member>> ContainerMove::makeSuccessor(
     if (moved != before.end()) successors[each] = moved->successor;
   }
   request.replaceContainers(successors);
+  member.update = update;
+  if (update) update->edit(request);
   labels::Decoded asked = labels::decode(request);
   if (asked.problem) co_return base::Status::failed(asked.problem->message());
   asked.policy.replaces = member.old;
+  asked.policy.pullAlways = asked.policy.pullAlways || update;
+  std::string reason = member.from.id == member.to.id ? "replaced for a new image"
+                                                      : "moved from node " + member.from.name;
   base::Result<std::string> made = co_await parts_.creation.createInternal(
-      std::move(asked.policy), std::move(request), member.waiting, member.to,
-      "moved from node " + member.from.name);
+      std::move(asked.policy), std::move(request), member.waiting, member.to, std::move(reason));
   if (!made.ok()) co_return made.status();
   member.successor = std::move(made.value());
   co_return member;
@@ -191,11 +203,14 @@ base::Task<base::Status> ContainerMove::startSuccessors(const Members& members) 
   }
   const base::Time started = parts_.loop.now();
   for (const Member& each : members) {
-    base::Status ready = co_await awaitHealth(each.to, each.successor, started);
+    base::Task<base::Status> wait = each.update ? each.update->awaitReady(each.successor)
+                                                : awaitHealth(each.to, each.successor, started);
+    base::Status ready = co_await std::move(wait);
     if (!ready.ok()) co_return ready;
   }
   // The others may have failed while the last one was waited for.
   for (size_t each = 0; each + 1 < members.size(); each++) {
+    if (members[each].update) continue;
     base::Status ready = co_await awaitHealth(members[each].to, members[each].successor, started);
     if (!ready.ok()) co_return ready;
   }

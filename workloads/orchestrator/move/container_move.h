@@ -5,7 +5,8 @@
 // with a healthcheck, is healthy, the old one is stopped and removed, and the new one gets its
 // name. If something is in the way, the new one goes and the old one stays. One that asked for an
 // address (--ip) keeps it, so it is stopped before the new one starts, and started again if that
-// does not do well. So is a fenced one (fencing.h).
+// does not do well. So is a fenced one (fencing.h), and one that is replaced on its own node
+// without the label io.drover.update.order=start-first.
 //
 // The containers of a unit (units.h) take each of these steps together: all move, or none.
 //
@@ -73,9 +74,16 @@ class ContainerMove {
   };
   explicit ContainerMove(Parts parts) : parts_(std::move(parts)) {}
 
+  // What differs for the first container of a unit that is replaced on its own node.
+  struct Update {
+    std::function<void(docker::CreateRequest& spec)> edit;
+    // Waits until the successor with this ID can take the traffic.
+    std::function<base::Task<base::Status>(std::string successor)> awaitReady;
+  };
   // Moves containers that run; the new ones, in the same order. Throws nothing but what comes of
   // being cancelled.
-  base::Task<base::Result<Unit>> run(Unit unit, cluster::Node from, cluster::Node to);
+  base::Task<base::Result<Unit>> run(Unit unit, cluster::Node from, cluster::Node to,
+                                     const Update* update = nullptr);
 
   // Settles what is left of moves that nobody drives any more. To be called now and then, and not
   // while run() is under way; what is seen for the first time may still be somebody's.
@@ -103,14 +111,17 @@ class ContainerMove {
     std::string waiting = {};  // what the successor is called meanwhile
     uint64_t version = 0;      // of the old one's spec
     std::vector<FixedAddress> fixed = {};
+    const Update* update = nullptr;
     bool stopsFirst = false;
     bool wasStopped = false;  // the old one, before its successor was well
   };
   using Members = std::vector<Member>;
 
-  base::Task<base::Result<Unit>> attempt(Unit unit, cluster::Node from, cluster::Node to);
+  base::Task<base::Result<Unit>> attempt(Unit unit, cluster::Node from, cluster::Node to,
+                                         const Update* update);
   Member memberOf(Pair pair) const;
-  base::Task<base::Result<Member>> makeSuccessor(Pair pair, const Members& before);
+  base::Task<base::Result<Member>> makeSuccessor(Pair pair, const Members& before,
+                                                 const Update* update);
   base::Task<base::Status> startBeside(const Members& members);
   base::Task<base::Status> startInstead(Members& members);
   base::Task<base::Status> startSuccessors(const Members& members);

@@ -6,6 +6,7 @@
 
 #include "cluster/catalog/container_spec.h"
 #include "cluster/catalog/moving_name.h"
+#include "cluster/catalog/retiring_name.h"
 #include "labels/decode.h"
 #include "workloads/scheduler/homes.h"
 
@@ -29,6 +30,7 @@ std::string tiedByRecord(const catalog::ContainerFacts& facts) {
 base::Result<std::unique_ptr<labels::Policy>> Relocation::policyOf(const Entry& container,
                                                                    bool mayPause) const {
   const auto& [id, facts] = container;
+  if (catalog::isRetiring(id, facts)) return base::Status::failed("it waits for its successor");
   std::string tied = tiedByRecord(facts);
   if (!tied.empty()) return base::Status::failed(std::move(tied));
   const cluster::Record* record = parts_.records.find(facts.owner, catalog::specRecordOf(id));

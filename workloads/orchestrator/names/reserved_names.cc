@@ -4,10 +4,15 @@
 #include <vector>
 
 #include "cluster/catalog/moving_name.h"
+#include "cluster/catalog/retiring_name.h"
 #include "labels/text.h"
 
 namespace orchestrator {
 namespace {
+
+bool isRetiringName(std::string_view name) {
+  return catalog::parseRetiringName(name, name.substr(name.rfind('.') + 1)).has_value();
+}
 
 bool isTaskId(const labels::Part& word) {
   constexpr size_t taskIdSize = 25;
@@ -24,10 +29,10 @@ bool isNameOfTask(std::string_view name) {
 }  // namespace
 
 base::Status checkNameOfMember(std::string_view name) {
-  if (!catalog::parseMovingName(name) && !isNameOfTask(name)) return {};
+  if (!catalog::parseMovingName(name) && !isNameOfTask(name) && !isRetiringName(name)) return {};
   return {403,
-          "names of the forms NAME.moving.ID and SERVICE.SLOT.TASK are reserved for containers "
-          "that drover creates; use another name"};
+          "names of the forms NAME.moving.ID, NAME.retiring.ID and SERVICE.SLOT.TASK are reserved "
+          "for containers that drover creates; use another name"};
 }
 
 }  // namespace orchestrator

@@ -1,19 +1,14 @@
 #pragma once
 
 // Updates services when their registry has another image by the name that they ask for: the label
-// io.drover.image.watch says how often to look. Only the node that drives services does this. An
-// image whose update has failed is not tried again.
-//
-// Services with the same image and credentials share one check. After a failed check the interval
-// doubles, and after a 429 all checks at that registry pause.
+// io.drover.image.watch says how often to look. Only the leader of services does this. An image
+// whose update has failed is not tried again.
 
+#include <functional>
 #include <map>
 #include <string>
-#include <utility>
-#include <vector>
 
-#include "cluster/catalog/controller.h"
-#include "workloads/services/store/image_update.h"
+#include "workloads/services/store/image_poller.h"
 #include "workloads/services/store/service_directory.h"
 
 namespace services {
@@ -27,31 +22,22 @@ class ImageWatch {
   // All must outlive it.
   explicit ImageWatch(Parts parts);
 
+  // `notify` gets a sentence about each new image that is not deployed.
+  void onAvailable(std::function<void(std::string text)> notify) { notify_ = std::move(notify); }
+  // `deploy` stores a revision in which the service has the image, and returns false if the service
+  // belongs to no stack with revisions.
+  using DeployInStack = std::function<base::Task<bool>(std::string service, std::string image)>;
+  void setStacks(DeployInStack deploy) { deployInStack_ = std::move(deploy); }
+
  private:
-  using Key = std::pair<std::string, std::string>;  // image name and credentials
-  struct Watchers {
-    docker::ImageReference image;
-    base::milliseconds interval{0};  // the shortest of these services
-    std::vector<std::string> services = {};
-  };
-  struct Check {
-    base::Time last;  // when it ended, or when the image was first watched
-    bool isRunning = false;
-    int failures = 0;        // in a row
-    std::string fault = {};  // the last one that was logged
-  };
-  std::map<Key, Watchers> watchers() const;
-  void reconcile();
-  void reset();
-  base::Task<> check(Key key, Watchers watchers);
-  void record(const Key& key, const Watchers& watchers, const TagLookup& lookup);
-  base::Task<> apply(std::string service, docker::ImageReference image, std::string digest);
+  std::vector<ImagePoller::Watcher> watchers();
+  base::Task<> apply(ImagePoller::Watcher watcher, std::string digest);
 
   Parts parts_;
-  std::map<Key, Check> checksByImage_;
-  std::map<std::string, base::Time> pausedUntil_;  // by registry
-  std::map<std::string, std::string> applied_;     // by service, the digest of its last update
-  catalog::Controller controller_;
+  std::function<void(std::string)> notify_;
+  DeployInStack deployInStack_;
+  std::map<std::string, std::string> handled_;  // by service, the last digest that was acted on
+  ImagePoller poller_;
 };
 
 }  // namespace services

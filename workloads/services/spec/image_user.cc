@@ -4,6 +4,7 @@
 #include <charconv>
 
 #include "base/size.h"
+#include "base/tar.h"
 #include "labels/text.h"
 
 namespace services {
@@ -39,16 +40,11 @@ bool hasEntryNamed(std::string_view name, std::string_view file) {
   });
 }
 
-// The ustar format of POSIX: a header has the size in octal at byte 124, and the type at byte 156.
 std::string_view firstFileOfArchive(std::string_view archive) {
-  constexpr size_t block = 512;
-  while (archive.size() >= block) {
-    size_t size = 0;
-    std::from_chars(archive.data() + 124, archive.data() + 136, size, 8);
-    const bool isFile = archive[156] == '0';
-    archive.remove_prefix(block);
-    if (isFile) return archive.substr(0, size);
-    archive.remove_prefix(std::min(archive.size(), (size + block - 1) / block * block));
+  while (const std::optional<base::TarHeader> header = base::parseTarHeader(archive)) {
+    archive.remove_prefix(base::tarBlock);
+    if (header->type == base::TarHeader::file) return archive.substr(0, header->size);
+    archive.remove_prefix(std::min<uint64_t>(archive.size(), base::paddedTarSize(header->size)));
   }
   return {};
 }

@@ -144,6 +144,8 @@ Spec readSpec(const ServiceSpec& document) {
   spec.autoscale = readAutoscale(text(given, "io.drover.autoscale"));
   spec.keepsOld =
       labels::parseDuration(textOrAlias(own, "io.drover.update.keep", "io.drover.upgrade.keep"));
+  spec.progressDeadline = labels::parseDuration(text(given, "io.drover.update.deadline"))
+                              .value_or(spec.progressDeadline);
   spec.progressDeadline =
       labels::parseDuration(text(own, "io.drover.update.deadline")).value_or(spec.progressDeadline);
   spec.rebalancesAfter = labels::parseDuration(text(own, "io.drover.rebalance.after"));

@@ -29,6 +29,10 @@ std::optional<docker::ImageReference> imageAskedFor(const Service& service) {
   return image;
 }
 
+std::string pinnedDigestOf(const Service& service) {
+  return imageIn(service).value_or(docker::ImageReference()).digest;
+}
+
 base::Task<TagLookup> ImageUpdate::lookUp(docker::ImageReference image, std::string auth) {
   const docker::RegistryAuths& stored = parts_.edits.access().restrictions().registryAuth;
   if (std::string own = docker::storedAuthFor(stored, image.familiar(), auth); !own.empty())
@@ -71,8 +75,7 @@ base::Task<base::Result<ImageUpdate::Found>> ImageUpdate::apply(std::string id,
   Found found{std::move(digest)};
   const Service* service = parts_.directory.service(id).object;
   if (!service) co_return base::Status::failed("the service was removed");
-  if (imageAskedFor(*service) != image || found.digest == imageIn(*service)->digest)
-    co_return found;
+  if (imageAskedFor(*service) != image || found.digest == pinnedDigestOf(*service)) co_return found;
   std::string name = image.familiar() + "@" + found.digest;
   ServiceSpec spec(service->spec);
   spec.json["TaskTemplate"]["ContainerSpec"]["Image"].SetString(name.c_str(),

@@ -21,6 +21,8 @@ namespace services {
 
 // The image that a spec asks for, without a digest and with a tag. Nothing if it has none. Pure.
 std::optional<docker::ImageReference> imageAskedFor(const Service& service);
+// Returns an empty string if the spec names no digest.
+std::string pinnedDigestOf(const Service& service);
 
 class ImageUpdate {
  public:

@@ -1,0 +1,282 @@
+#include "operations/cleanup/cleaner.h"
+
+#include <sys/statvfs.h>
+
+#include <algorithm>
+#include <fstream>
+#include <sstream>
+
+#include "base/offload.h"
+#include "base/private_file.h"
+#include "base/url.h"
+#include "base/wall_clock.h"
+#include "docker/built_image.h"
+#include "operations/cleanup/image_removal.h"
+
+namespace cleanup {
+namespace {
+
+constexpr std::chrono::seconds passDelay(2), passEvery(60);
+constexpr int pressureMargin = 10;           // percentage points
+constexpr int64_t lastUsePrecision = 1'800;  // seconds, in the file
+
+// Blocks. Returns the highest use of space or inodes.
+int fullestOf(const std::vector<std::string>& directories) {
+  double fullest = 0;
+  for (const std::string& each : directories) {
+    struct statvfs disk {};
+    if (::statvfs(each.c_str(), &disk) != 0) continue;
+    const auto used = static_cast<double>(disk.f_blocks - disk.f_bfree);
+    if (used > 0) fullest = std::max(fullest, used / (used + static_cast<double>(disk.f_bavail)));
+    if (disk.f_files > 0)
+      fullest = std::max(
+          fullest, 1 - static_cast<double>(disk.f_favail) / static_cast<double>(disk.f_files));
+  }
+  return static_cast<int>(fullest * 100);
+}
+
+std::string nameOfCopy(const Copy& copy) {
+  return !copy.tags.empty()      ? *copy.tags.begin()
+         : !copy.digests.empty() ? copy.digests.front()
+                                 : "<none>";
+}
+
+bool differsMuch(const Ledger& one, const Ledger& other) {
+  return !std::ranges::equal(one, other, [](const auto& a, const auto& b) {
+    LedgerEntry entry = a.second;
+    if (std::abs(entry.lastUsed - b.second.lastUsed) < lastUsePrecision)
+      entry.lastUsed = b.second.lastUsed;
+    return a.first == b.first && entry == b.second;
+  });
+}
+
+}  // namespace
+
+Cleaner::Cleaner(catalog::Context& c, const NeededImages& needed, apps::BuiltImages& built,
+                 const CleanupSettings& settings, const std::string& stateDir)
+    : c_(c),
+      needed_(needed),
+      built_(built),
+      settings_(settings),
+      ledgerPath_(stateDir + "/images.json"),
+      locks_(c.loop),
+      controller_(c,
+                  {.name = "cleanup", .delay = passDelay, .resync = passEvery, .grace = passDelay},
+                  [this] { return reconcile(); }) {
+  std::ostringstream text;
+  text << std::ifstream(ledgerPath_).rdbuf();
+  saved_ = ledger_ = decodeLedger(text.str());
+  // A container may come and go between two passes.
+  c.feed.on(catalog::containerKind, {[this](const auto& record) {
+              const auto entry = ledger_.find(record.value.imageId);
+              if (record.owner == c_.nodes.self() && entry != ledger_.end())
+                entry->second.lastUsed = base::unixTime();
+            }});
+  c.metrics.counter("drover_cleanup_removed_total",
+                    "Images that the cleanup has removed from this node.",
+                    [this] { return static_cast<double>(removed_); });
+}
+
+void Cleaner::noteArrival(const std::string& image, bool isPulled) {
+  controller_.spawn(recordArrival(image, isPulled));
+}
+
+// An image that the engine has had before stays the user's.
+base::Task<> Cleaner::recordArrival(std::string image, bool isPulled) {
+  const catalog::NodeReply found = co_await c_.nodeClient.get(
+      catalog::NodeClient::here(), "/images/" + base::encodeQueryValue(image) + "/json");
+  if (!found.done) co_return;
+  const std::string id(base::text(base::parseJson(found.body), "Id"));
+  const auto [entry, isNew] = ledger_.try_emplace(id);
+  LedgerEntry& own = entry->second;
+  const int64_t now = base::unixTime();
+  if (isNew || own.origin != Origin::user || !saved_.contains(id)) {
+    own.origin = std::max(own.origin, isPulled ? Origin::pulled : Origin::copied);
+    const std::string name = docker::listedImageName(image);
+    if (std::ranges::count(own.names, name) == 0) own.names.push_back(name);
+  }
+  own.lastUsed = now;
+  own.wasNeeded = false;
+  controller_.wake();
+}
+
+std::string Cleaner::whyNotNow() const {
+  if (!c_.leadership.hasQuorum()) return "the cluster has no quorum";
+  for (const cluster::Node& each : c_.nodes.nodes()) {
+    if (each.up && !each.complete) return "node " + each.name + " has not reported its images yet";
+  }
+  return {};
+}
+
+std::vector<Cleaner::Candidate> Cleaner::survey(const CleanupSettings& settings) {
+  const int64_t now = base::unixTime();
+  const Needs services = needed_.ofServices(), containers = needed_.ofContainers();
+  const Inventory inventory = needed_.inventory();
+  std::set<std::string_view> used;
+  for (const auto& each : c_.index.of(c_.nodes.self())) used.insert(each.second->second.imageId);
+  std::vector<Candidate> all;
+  std::set<std::string> present;
+  for (const auto& [content, copy] : inventory) {
+    if (copy.node != c_.nodes.self()) continue;
+    present.insert(copy.id);
+    LedgerEntry& entry = ledger_.try_emplace(copy.id, LedgerEntry{.lastUsed = now}).first->second;
+    if (used.contains(copy.id) || entry.lastUsed > now) entry.lastUsed = now;
+    entry.wasNeeded = entry.wasNeeded || services.contains(content);
+    Usage usage{entry, used.contains(copy.id)};
+    for (const Needs* each : {&containers, &services}) {
+      if (each->contains(content)) usage.neededBy = each->at(content);
+    }
+    Verdict verdict = judge(copy, usage, inventory, settings, now);
+    all.push_back({copy, std::move(usage), std::move(verdict)});
+  }
+  // The record of an image that has just arrived may be missing.
+  std::erase_if(ledger_, [&](const auto& each) {
+    return !present.contains(each.first) && now - each.second.lastUsed > passEvery.count();
+  });
+  std::ranges::stable_sort(all, {},
+                           [](const Candidate& each) { return each.usage.entry.lastUsed; });
+  return all;
+}
+
+// Records can be late, so the engines of the copies that stay have to confirm them.
+base::Task<base::Status> Cleaner::remove(Candidate candidate, const CleanupSettings& settings) {
+  for (const Copy& each : candidate.verdict.reliesOn) {
+    const std::optional<cluster::Node> node = c_.locator.node(each.node);
+    catalog::NodeReply found;
+    if (node) found = co_await c_.nodeClient.get(*node, "/images/" + each.id + "/json");
+    if (!found.done) co_return base::Status(409, "another node's copy could not be confirmed");
+  }
+  const auto isStillRemovable = [&candidate](const Candidate& each) {
+    return each.copy.id == candidate.copy.id && each.verdict.action != Verdict::Action::keep &&
+           each.verdict.reliesOn.size() <= candidate.verdict.reliesOn.size();
+  };
+  if (!whyNotNow().empty() || std::ranges::none_of(survey(settings), isStillRemovable))
+    co_return base::Status(409, "it has come into use");
+  const cluster::Record* record =
+      c_.records.find(c_.nodes.self(), std::string(catalog::imageKind.prefix) + candidate.copy.id);
+  std::vector<std::string> names =
+      catalog::imageFacts(record->value).value_or(catalog::ImageFacts()).names;
+  const ImageRemoval removal = co_await removeImage(c_.nodeClient, catalog::NodeClient::here(),
+                                                    candidate.copy.id, std::move(names));
+  if (!removal.status.ok()) co_return removal.status;
+  removed_++;
+  ledger_.erase(candidate.copy.id);
+  c_.log.info("image removed", {{"image", nameOfCopy(candidate.copy)},
+                                {"id", candidate.copy.id},
+                                {"reason", candidate.verdict.reason}});
+  co_return base::Status();
+}
+
+base::Task<int> Cleaner::usedPercent() {
+  if (directories_.empty()) {
+    const catalog::NodeReply info =
+        co_await c_.nodeClient.get(catalog::NodeClient::here(), "/info");
+    if (!info.done) co_return 0;
+    directories_.emplace_back(base::text(base::parseJson(info.body), "DockerRootDir"));
+    // The engine does not tell where a containerd of the system has its data.
+    if (info.body.find("io.containerd.snapshotter.") != std::string::npos)
+      directories_.emplace_back("/var/lib/containerd");
+  }
+  auto measure = [directories = directories_] { return fullestOf(directories); };
+  co_return co_await base::offload(c_.loop, std::move(measure));
+}
+
+base::Task<> Cleaner::trimBuildCache() {
+  if (settings_.cleanupBuildCache == 0) co_return;
+  // API 1.48 has renamed the parameter.
+  const std::string size = std::to_string(settings_.cleanupBuildCache);
+  base::HttpCall call = catalog::changeCall(
+      "POST", "/build/prune?all=1&keep-storage=" + size + "&reserved-space=" + size);
+  const catalog::NodeReply reply =
+      co_await c_.nodeClient.call(catalog::NodeClient::here(), std::move(call));
+  if (!reply.done && reply.status != 0)
+    c_.log.warn("failed to trim the build cache", {{"reason", reply.why()}});
+}
+
+// A full disk must not keep a pass from making room.
+base::Task<> Cleaner::saveLedger() {
+  if (!differsMuch(ledger_, saved_)) co_return;
+  Ledger written = ledger_;
+  std::function<void()> write = [path = ledgerPath_, text = encodeLedger(written)] {
+    base::writePrivateFile(path, text);
+  };
+  try {
+    co_await base::runOffLoop(c_.loop, std::move(write));
+    saved_ = std::move(written);
+  } catch (const std::exception& error) {
+    c_.log.debug("failed to store the origins of images", {{"reason", error.what()}});
+  }
+}
+
+// No registry has a built image, so one copy is too few.
+base::Task<> Cleaner::restoreCopies() {
+  const Needs needs = needed_.ofServices();
+  const Inventory inventory = needed_.inventory();
+  for (const auto& [content, copy] : inventory) {
+    if (copy.node != c_.nodes.self() || !needs.contains(content) || inventory.count(content) > 1)
+      continue;
+    for (const std::string& tag : copy.tags) {
+      if (!docker::isBuiltImage(tag)) continue;
+      const base::Status copied = co_await base::statusOf(built_.secure(tag, ""));
+      if (!copied.ok())
+        c_.log.warn("a built image has only one copy", {{"image", tag}, {"reason", copied.why()}});
+    }
+  }
+}
+
+base::Task<> Cleaner::reconcile() {
+  const base::KeyedLock::Guard lock = co_await locks_.acquire("cleanup", "pass");
+  if (!whyNotNow().empty()) co_return;
+  std::vector<Candidate> all = survey(settings_);
+  std::erase_if(all,
+                [](const Candidate& each) { return each.verdict.action == Verdict::Action::keep; });
+  if (settings_.cleanupMode == Mode::off) all.clear();
+  int used = 0;
+  if (!all.empty()) used = co_await usedPercent();
+  const bool isFull = used >= settings_.cleanupAbove;
+  for (const Candidate& each : all) {
+    const bool needsRoom = isFull && used > settings_.cleanupAbove - pressureMargin;
+    if (each.verdict.action != Verdict::Action::remove && !needsRoom) continue;
+    const base::Status removed = co_await remove(each, settings_);
+    if (!removed.ok() && removed.code() != 409)
+      c_.log.warn("failed to remove an image", {{"id", each.copy.id}, {"reason", removed.why()}});
+    // Images share layers, so their sizes say little.
+    if (needsRoom) used = co_await usedPercent();
+  }
+  if (settings_.cleanupMode != Mode::off) co_await trimBuildCache();
+  co_await saveLedger();
+  co_await restoreCopies();
+}
+
+base::Task<std::vector<api::CleanedImage>> Cleaner::runNow(bool isDryRun, bool takesAll) {
+  const base::KeyedLock::Guard lock = co_await locks_.acquire("cleanup", "pass");
+  co_await c_.publisher.published();
+  if (const std::string why = whyNotNow(); !why.empty()) throw base::ApiError(503, why);
+  CleanupSettings settings = settings_;
+  if (takesAll) settings.cleanupMode = Mode::all;
+  const std::vector<Candidate> all = survey(settings);
+  std::vector<api::CleanedImage> report;
+  for (const Candidate& each : all) {
+    const catalog::NodeReply found = co_await c_.nodeClient.get(
+        catalog::NodeClient::here(), "/images/" + each.copy.id + "/json");
+    if (found.status == 404) continue;
+    const bool stays = each.verdict.action == Verdict::Action::keep;
+    api::CleanedImage line{"",
+                           each.copy.id,
+                           nameOfCopy(each.copy),
+                           stays ? "keep" : "remove",
+                           each.verdict.reason,
+                           base::number(base::parseJson(found.body), "Size"),
+                           each.usage.entry.lastUsed};
+    if (!stays && !isDryRun) {
+      const base::Status removed = co_await remove(each, settings);
+      line.result = removed.ok() ? "removed" : removed.code() == 409 ? "keep" : "failed";
+      if (!removed.ok()) line.reason = removed.why();
+    }
+    report.push_back(std::move(line));
+  }
+  if (!isDryRun) co_await trimBuildCache();
+  co_return report;
+}
+
+}  // namespace cleanup

@@ -1,0 +1,36 @@
+#pragma once
+
+// Decides whether this node may remove its copy of an image. Pure.
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "operations/cleanup/copies.h"
+#include "operations/cleanup/ledger.h"
+#include "operations/cleanup/settings.h"
+
+namespace cleanup {
+
+struct Usage {
+  LedgerEntry entry;
+  bool hasContainer = false;  // on this node
+  std::string neededBy = {};  // empty if nothing in the cluster refers to it
+};
+
+struct Verdict {
+  enum class Action {
+    keep,
+    removeForRoom,  // under disk pressure, or when a user asks
+    remove,
+  };
+  Action action = Action::keep;
+  std::string reason;
+  std::vector<Copy> reliesOn = {};  // these must exist when it is removed
+};
+
+// `now` is in seconds since 1970.
+Verdict judge(const Copy& copy, const Usage& usage, const Inventory& inventory,
+              const CleanupSettings& settings, int64_t now);
+
+}  // namespace cleanup

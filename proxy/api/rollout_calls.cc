@@ -1,0 +1,42 @@
+#include "proxy/api/rollout_calls.h"
+
+#include "proxy/api/compose_client.h"
+#include "proxy/http/json_body.h"
+#include "proxy/http/respond.h"
+
+namespace proxy {
+
+base::Task<bool> RolloutCalls::serve(Exchange& exchange, RouteMatch match, cluster::Node node) {
+  const std::string_view action = match.route().action;
+  const bool removes = action == "container.remove", starts = action == "container.start";
+  const catalog::ContainerIndex::Entry* entry = parts_.index.find(match.object).entry;
+  if ((!removes && !starts && action != "container.stop") || !isFromCompose(exchange.request()) ||
+      !exchange.reader.bodyDone() || !entry || !parts_.rollouts.concerns(*entry))
+    co_return false;
+  const std::string id = entry->first;
+  const std::vector<std::string> names = entry->second.names;
+  if (starts) {
+    co_await start(exchange, match, std::move(node), id);
+    co_return true;
+  }
+  const rollouts::Request request = removes ? rollouts::Request::remove : rollouts::Request::stop;
+  const bool isDeferred = co_await parts_.rollouts.defer(std::move(node), id, request);
+  if (!isDeferred) co_return false;
+  if (removes) parts_.names.freed(names);
+  co_await sendBare(exchange, 204);
+  co_return true;
+}
+
+// The response waits for the switch, so that Compose's exit status says which version serves.
+base::Task<> RolloutCalls::start(Exchange& exchange, RouteMatch match, cluster::Node node,
+                                 std::string id) {
+  base::HttpCall call = passedOn(exchange.request(), "", catalog::stopTimeout, catalog::maxAnswer);
+  exchange.upstream = parts_.nodeClient.clientFor(node).name();
+  const catalog::NodeReply reply =
+      co_await parts_.nodeClient.change(node, std::move(call), match.route().effect, id);
+  reply.throwFault();
+  if (reply.done) co_await parts_.rollouts.awaitSwitch(std::move(node), std::move(id));
+  co_await sendAnswer(exchange, reply.status, reply.head, reply.body);
+}
+
+}  // namespace proxy

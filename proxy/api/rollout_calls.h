@@ -1,0 +1,29 @@
+#pragma once
+
+// Compose's stop, removal and start of a container that is replaced without downtime
+// (workloads/rollouts). The requests of other clients act on exactly the container that they name.
+
+#include "proxy/api/api_context.h"
+#include "workloads/rollouts/rollouts.h"
+
+namespace proxy {
+
+class RolloutCalls {
+ public:
+  // All must outlive it.
+  struct Parts : ApiContext {
+    orchestrator::NameClaims& names;
+    rollouts::Rollouts& rollouts;
+  };
+  explicit RolloutCalls(Parts parts) : parts_(parts) {}
+
+  // `node` has the container. Returns false if the caller has to serve the request.
+  base::Task<bool> serve(Exchange& exchange, RouteMatch match, cluster::Node node);
+
+ private:
+  base::Task<> start(Exchange& exchange, RouteMatch match, cluster::Node node, std::string id);
+
+  Parts parts_;
+};
+
+}  // namespace proxy

@@ -1,0 +1,38 @@
+#include "proxy/merge/retiring_filter.h"
+
+#include <algorithm>
+
+#include "base/json.h"
+#include "cluster/catalog/retiring_name.h"
+
+namespace proxy {
+
+bool hidesRetiring(const docker::FilteredQuery& query) {
+  return std::ranges::any_of(query.values("label"), [](const std::string& each) {
+    return each.starts_with("com.docker.compose.");
+  });
+}
+
+bool isRetiringEntry(const docker::JsonObject& entry) {
+  const std::string_view names = entry.find("Names");
+  return names.find(catalog::retiringMark) != names.npos &&
+         names.find(catalog::retiringName("", docker::insideQuotes(entry.find("Id")).value_or("")) +
+                    '"') != names.npos;
+}
+
+std::string withoutRetiringEvents(std::string lines) {
+  if (lines.find(catalog::retiringMark) == lines.npos) return lines;
+  std::string kept;
+  for (std::string_view rest = lines; !rest.empty();) {
+    const std::string_view line = rest.substr(0, std::min(rest.find('\n'), rest.size() - 1) + 1);
+    rest.remove_prefix(line.size());
+    const rapidjson::Document event = base::parseJson(line);
+    const rapidjson::Value& actor = base::child(event, "Actor");
+    if (!catalog::parseRetiringName(base::text(base::child(actor, "Attributes"), "name"),
+                                    base::text(actor, "ID")))
+      kept += line;
+  }
+  return kept;
+}
+
+}  // namespace proxy

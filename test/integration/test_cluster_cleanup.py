@@ -1,0 +1,57 @@
+"""The removal of unused images, by drover and by a client's prune."""
+
+import pytest
+from harness import plugin
+from harness.cluster import clustered
+from harness.engine import wait_until
+from harness.stacks import run_in
+
+
+@pytest.fixture(scope="module")
+def cluster(lab, workdir, config_dir):
+    with clustered(lab, workdir, config_dir, "--cleanup-unused-for=2s") as nodes:
+        yield nodes
+
+
+def build(node, image):
+    node.docker("build", "--quiet", "--tag", image, "-", input=f"FROM busybox\nRUN echo {image} >/version".encode())
+
+
+def test_copies_go_and_a_users_image_stays(cluster):
+    one, two, third = cluster
+    for image in ("copied:1", "used:1"):
+        build(one, image)
+    for node in (two, third):
+        one.docker("run", "--rm", f"--label=io.drover.node={node.name}", "copied:1", "true")
+    one.docker("run", "--name=stopped", f"--label=io.drover.node={two.name}", "used:1", "true")
+
+    # A node relies only on the copies of the nodes before it in a fixed order, so one copy may stay.
+    def is_clean():
+        plugin.run(one, "cleanup")
+        return not (two.has_image("copied:1") and third.has_image("copied:1"))
+
+    wait_until(is_clean, 30, every=0.5)
+    assert one.has_image("copied:1")
+    assert one.has_image("used:1") and two.has_image("used:1") and two.has("stopped")
+
+
+def test_a_prune_spares_the_image_of_a_rollback(cluster):
+    one, two, _ = cluster
+    for image in ("shop:1", "shop:2", "unneeded:1"):
+        build(one, image)
+    # Other tests use the lab's busybox.
+    for node in cluster:
+        node.direct.docker("create", "--name=keeps-busybox" + node.name, "busybox")
+    common = "--quiet", "--no-resolve-image", "--update-monitor=1ms"
+    one.docker("service", "create", *common, "--rollback-monitor=1ms", "--name=shop", "--init", "shop:1", "sleep", "1d")
+    try:
+        one.docker("service", "update", *common, "--image=shop:2", "shop")
+        for each in one.docker("ps", "--quiet", "--filter=status=exited", "--filter=name=shop").split():
+            one.docker("rm", each)
+        two.docker("image", "prune", "--all", "--force")
+        assert not one.has_image("unneeded:1")
+        one.docker("service", "rollback", "--quiet", "shop")
+        assert run_in(one, "shop", "cat /version") == "shop:1"
+    finally:
+        one.docker("service", "rm", "shop")
+        one.docker("rm", *("keeps-busybox" + each.name for each in cluster))

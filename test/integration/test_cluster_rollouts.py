@@ -1,0 +1,140 @@
+"""`docker compose up` with io.drover.update.order=start-first, and Compose containers that watch their image."""
+
+import pytest
+from harness import plugin
+from harness.cluster import clustered
+from harness.engine import wait_until
+from harness.spanning import inside
+from harness.stacks import QUICK, compose_option, remove_all, run_in, stack, write
+from test_cluster_balance import ENTRIES, Clients, answering
+
+pytestmark = pytest.mark.current_docker
+SHOP = """
+services:
+  web:
+    image: ${IMAGE:-busybox}
+    init: true
+    container_name: shop
+    command: sh -c 'sleep 1; mkdir /w; echo $$VERSION $$(cat /built) >/w/index.html; exec ${SERVER:-httpd} -f -h /w'
+    environment: [VERSION]
+    ports: ["8080:80"]
+    healthcheck: {test: "wget -qO- 127.0.0.1", interval: 200ms, retries: 25}
+    labels:
+      io.drover.update.order: start-first
+      io.drover.lb.web.host: shop.example
+      io.drover.lb.web.port: 80
+"""
+
+
+@pytest.fixture(scope="module")
+def cluster(lab, workdir, config_dir):
+    with clustered(lab, workdir, config_dir, ENTRIES, compose_option()) as nodes:
+        yield nodes
+
+
+@pytest.fixture
+def compose(cluster, tmp_path):
+    def run(node, *args, **variables):
+        done = plugin.with_plugin(node.api).cli("compose", "--project-name=shop", *args, env=variables, cwd=tmp_path,
+                                                timeout=120)
+        print(done.stderr.decode())
+        return done
+
+    write(tmp_path, {"compose.yaml": SHOP})
+    yield run
+    assert run(cluster[0], "down").returncode == 0
+    assert containers(cluster[0]) == []
+
+
+def containers(node):
+    return node.docker("ps", "--all", "--format={{.Names}}", "--filter=label=com.docker.compose.project=shop").split()
+
+
+def published(node):
+    return inside(node, "curl", "--silent", "--max-time", "5", f"http://{node.host.address}:8080", check=False).strip()
+
+
+def push(node, image, text):
+    """Leaves the image only in the registry, as a CI server would."""
+    node.direct.docker("build", "--quiet", "--tag=staged", "-", input=f"FROM busybox\nRUN echo {text} >/built".encode())
+    node.direct.docker("tag", "staged", image)
+    node.direct.docker("push", "--quiet", image)
+    node.direct.docker("rmi", "staged", image)
+
+
+def test_no_request_fails_and_a_broken_version_leaves_the_old_one(cluster, compose, tmp_path):
+    one, two, third = cluster
+    assert compose(one, "up", "--wait", VERSION="1").returncode == 0
+    for node in cluster:
+        wait_until(lambda: answering(node, "shop.example") == "1", 30, what="the first version")
+    clients = [Clients(one, "shop.example", tmp_path)]
+    try:
+        assert compose(two, "up", "--detach", VERSION="2").returncode == 0
+        assert [published(each) for each in cluster] == ["2"] * 3 and containers(third) == ["shop"]
+
+        failed = compose(third, "up", "--detach", VERSION="3", SERVER="no-such-server")
+        assert failed.returncode == 1 and b"keeps serving" in failed.stderr
+        assert [published(each) for each in cluster] == ["2"] * 3
+
+        assert compose(one, "up", "--detach", VERSION="4").returncode == 0
+        assert [published(each) for each in cluster] == ["4"] * 3 and containers(third) == ["shop"]
+    finally:
+        answers = clients[0].end()
+    assert set(answers) == {"200"}
+
+
+@pytest.mark.parametrize(("more", "message"), [("    volumes: [/srv/db:/db]\n", "io.drover.update.shared-data"),
+                                               ("      io.drover.update.deadline: soon\n", "io.drover.update.deadline")])
+def test_what_cannot_overlap_is_refused_before_anything_stops(one, compose, tmp_path, more, message):
+    assert compose(one, "up", "--wait", VERSION="1").returncode == 0
+    write(tmp_path, {"compose.yaml": SHOP + more})
+    refused = compose(one, "up", "--detach", VERSION="2")
+    assert refused.returncode == 1 and message in refused.stderr.decode() and published(one) == "1"
+
+
+def test_a_container_follows_its_image(cluster, compose, tmp_path):
+    one, two, third = cluster
+    image = f"{one.host.address}:5000/followed:1"
+    push(one, image, "old")
+    write(tmp_path, {"compose.yaml": SHOP + f"      io.drover.image.watch: 1s\n      io.drover.node: {two.name}\n"})
+    assert compose(one, "up", "--wait", VERSION="1", IMAGE=image).returncode == 0
+    push(one, image, "new")
+    wait_until(lambda: published(third) == "1 new" and containers(one) == ["shop"], 60, what=lambda: containers(one))
+    updated = one.docker("inspect", "--format={{.Id}}", "shop")
+    assert compose(one, "up", "--wait", VERSION="1", IMAGE=image).returncode == 0
+    assert one.docker("inspect", "--format={{.Id}}", "shop") == updated
+
+
+def test_a_container_that_stops_first_keeps_its_address_and_outlives_a_broken_image(cluster, compose, tmp_path):
+    one = cluster[0]
+    image = f"{one.host.address}:5000/stopping:1"
+    push(one, image, "old")
+    write(tmp_path, {"compose.yaml": SHOP.replace("update.order: start-first", "image.watch: 1s")})
+    assert compose(one, "up", "--wait", VERSION="1", IMAGE=image).returncode == 0
+    address = "inspect", "--format={{range .NetworkSettings.Networks}}{{.IPAddress}}{{end}}", "shop"
+    first = one.docker(*address)
+    push(one, image, "new")
+    wait_until(lambda: published(one) == "1 new" and containers(one) == ["shop"], 60, what=lambda: containers(one))
+    assert one.docker(*address) == first
+
+    push(one, image, "$(rm /bin/httpd)")
+    wait_until(lambda: any("failed to update a container" in each.log() for each in cluster), 60)
+    wait_until(lambda: published(one) == "1 new" and containers(one) == ["shop"], 30, what=lambda: containers(one))
+
+
+def test_a_stack_follows_its_image_or_only_tells_of_it(cluster, tmp_path):
+    one, two, _ = cluster
+    image = f"{one.host.address}:5000/stacked:1"
+    push(one, image, "old")
+    common = f"image: '{image}', init: true, command: sleep 1d, deploy: {QUICK}"
+    write(tmp_path, {"compose.yaml": f"""services:
+  follows: {{{common}, labels: [io.drover.image.watch=1s]}}
+  tells: {{{common}, labels: [io.drover.image.watch=1s, io.drover.image.action=notify]}}"""})
+    try:
+        plugin.run(one, "stack", "deploy", "site", cwd=tmp_path, timeout=180)
+        push(one, image, "new")
+        wait_until(lambda: [stack(two, "site")[each] for each in ("Revision", "State")] == [2, "deployed"], 60)
+        wait_until(lambda: any("service site_tells" in each.log() for each in cluster), 30, what="the notification")
+        assert [run_in(two, "site_" + each, "cat /built") for each in ("follows", "tells")] == ["new", "old"]
+    finally:
+        remove_all(one)

@@ -1,0 +1,162 @@
+"""Stacks whose images are built, from a directory and from Git, by the real Compose and Buildx."""
+
+import os
+
+import pytest
+from harness import plugin
+from harness.cluster import clustered
+from harness.engine import wait_until
+from harness.stacks import (QUICK, await_revision, buildx_option, compose_option, deploy, git_server, remove_all,
+                            run_in, stack, write)
+
+pytestmark = pytest.mark.current_docker
+SECRET = "s3cret-Of-The-Build"
+
+
+@pytest.fixture(scope="module")
+def cluster(lab, workdir, config_dir):
+    with clustered(lab, workdir, config_dir, compose_option(), buildx_option(), "--build-timeout=20s") as nodes:
+        yield nodes
+
+
+@pytest.fixture(scope="module")
+def git(lab, tmp_path_factory):
+    with git_server(lab.hosts[0], tmp_path_factory.mktemp("git")) as server:
+        yield server
+
+
+@pytest.fixture(autouse=True)
+def nothing_left(cluster):
+    yield
+    remove_all(cluster[2])
+
+
+@pytest.fixture
+def build_on(cluster):
+    def label(builder):
+        for node in cluster:
+            cluster[0].docker("node", "update", f"--label-add=io.drover.builder={str(node is builder).lower()}", node.name)
+
+    yield label
+    label(None)
+
+
+def project(version, steps="", build="app", more=""):
+    service = f"build: {build}, init: true, command: sleep 1d, deploy: {QUICK}"
+    return {"compose.yaml": f"services: {{app: {{{service}}}}}\n{more}", "app/version": f"{version}\n",
+            "app/Dockerfile": f"FROM busybox\nCOPY version /\n{steps}\n"}
+
+
+def from_git(git, name):
+    return "--git", git.url(name), "--ca", git.ca, "--poll=off"
+
+
+def running(node):
+    """Returns the service's containers and its image."""
+    return (node.docker("ps", "--quiet", "--filter=label=com.docker.swarm.service.name=shop_app"),
+            node.docker("service", "inspect", "--format={{.Spec.TaskTemplate.ContainerSpec.Image}}", "shop_app"))
+
+
+def builds(node):
+    return node.api.get("/drover/stacks/shop/builds").json()
+
+
+def await_build(node):
+    return wait_until(lambda: [each for each in builds(node) if each["State"] == "running" and each["Node"]], 30)[0]
+
+
+def test_a_directory_is_built_changed_and_rolled_back(cluster, tmp_path):
+    one, two, _ = cluster
+    deploy(one, "shop", cwd=write(tmp_path, project(1)))
+    first = running(one)
+    assert sum(each.has_image(first[1]) for each in cluster) >= 2
+    deploy(one, "shop", cwd=tmp_path)
+    assert running(one) == first and stack(one, "shop")["Revision"] == 1
+
+    err = deploy(one, "shop", cwd=write(tmp_path, project(2, "RUN echo no-such-$((6 * 7)); false")), status=1)[1]
+    assert "no-such-42" in err and running(one) == first
+
+    deploy(one, "shop", cwd=write(tmp_path, project(2)))
+    assert run_in(two, "shop_app", "cat /version") == "2"
+    plugin.run(two, "stack", "rollback", "shop", timeout=180)
+    assert run_in(two, "shop_app", "cat /version") == "1"
+
+
+@pytest.mark.parametrize("number", range(3), ids=["classic", "containerd", "oldest"])
+def test_a_commit_is_built_on_any_engine(cluster, git, build_on, number):
+    node, name = cluster[number], f"any{number}"
+    build_on(node)
+    git.commit(name, project(name, "RUN echo step-$((6 * 7))"))
+    assert "step-42" in deploy(node, "shop", *from_git(git, name))[1]
+    assert run_in(node, "shop_app", "cat /version") == name and builds(node)[0]["Node"] == node.name
+    first = running(node)
+
+    other = cluster[number - 1]
+    assert "step-42" in "".join(plugin.run(other, "stack", "builds", "shop", builds(node)[0]["ID"]))
+    git.commit(name, {"README.md": "changes no image"})
+    plugin.run(other, "stack", "sync", "shop", timeout=180)
+    assert running(node) == first
+
+    git.commit(name, project("broken", "RUN exit 3"))
+    assert "exit code: 3" in plugin.error(other, "stack", "sync", "shop", timeout=180)
+    assert running(node) == first and builds(node)[0]["State"] == "failed"
+
+
+def test_a_build_secret_reaches_no_log_layer_or_plan(cluster, git):
+    one = cluster[0]
+    one.docker("secret", "create", "token", "-", input=SECRET.encode())
+    git.commit("secret", project(1, "RUN --mount=type=secret,id=token cat /run/secrets/token; wc -c </run/secrets/token >/size",
+                                 "{context: app, secrets: [token]}", "secrets: {token: {external: true}}"))
+    shown = [*deploy(one, "shop", *from_git(git, "secret"), "--dry-run"), *deploy(one, "shop", *from_git(git, "secret"))]
+    assert run_in(one, "shop_app", "cat /size") == str(len(SECRET))
+    shown += [*plugin.run(one, "stack", "builds", "shop", "--follow"), *(each.log() for each in cluster)]
+    assert all(SECRET not in each for each in shown)
+    assert SECRET.encode() not in one.direct.cli("save", running(one)[1]).stdout
+
+
+@pytest.mark.parametrize("build", ["/etc", "../..", "link", "{context: app, dockerfile: /etc/passwd}",
+                                   "{context: app, additional_contexts: {host: /etc}}"])
+def test_a_context_cannot_leave_the_repository(one, git, build):
+    folder = write(git.root / "escape", project(1, build=build))
+    if not (folder / "link").is_symlink():
+        os.symlink("/etc", folder / "link")
+    git.commit("escape", {})
+    assert "repository" in deploy(one, "shop", *from_git(git, "escape"), status=1)[1]
+    assert one.docker("service", "ls", "--quiet") == ""
+
+
+def test_a_hung_build_ends_and_a_newer_commit_cancels_it(cluster, git):
+    one, two, _ = cluster
+    git.commit("hung", project(1))
+    deploy(one, "shop", *from_git(git, "hung"))
+    first = running(one)
+    git.commit("hung", project(2, "RUN sleep 1d"))
+    assert "build_timeout" in plugin.error(two, "stack", "sync", "shop", timeout=180) and running(one) == first
+
+    git.commit("hung", project(3, "RUN sleep 1d"))
+    with plugin.started(two, "stack", "sync", "shop") as slow:
+        await_build(one)
+        git.commit("hung", project(4))
+        plugin.run(one, "stack", "sync", "shop", timeout=180)
+        assert slow.wait(60) == 1
+    assert [each["State"] for each in builds(one)[:3]] == ["succeeded", "canceled", "failed"]
+    assert run_in(one, "shop_app", "cat /version") == "4"
+
+
+def test_a_lost_builder_loses_no_image_and_no_commit(cluster, git, build_on):
+    one, two, _ = cluster
+    build_on(two)
+    git.commit("lost", project("lost1"))
+    deploy(two, "shop", *from_git(git, "lost"))
+    git.commit("lost", project("lost2", "RUN sleep 5"))
+    try:
+        with plugin.started(one, "stack", "sync", "shop") as sync:
+            assert await_build(one)["Node"] == two.name
+            two.host.cut()
+            assert sync.wait(180) == 0
+        await_revision(one, "shop", 2)
+        plugin.run(one, "stack", "rollback", "shop", timeout=180)
+        assert run_in(one, "shop_app", "cat /version") == "lost1"
+    finally:
+        two.host.mend()
+        wait_until(lambda: set(one.states().values()) == set(two.states().values()) == {"ready"}, 60)

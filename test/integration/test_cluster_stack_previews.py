@@ -1,0 +1,84 @@
+"""Stacks that are deployed for the branches of a repository."""
+
+import pytest
+from harness import plugin
+from harness.cluster import clustered
+from harness.engine import wait_until
+from harness.stacks import QUICK, buildx_option, compose_option, deploy, git_server, remove_all, run_in
+from test_cluster_balance import ENTRIES, answering
+
+pytestmark = pytest.mark.current_docker
+SITE = f"""
+services:
+  app:
+    build: .
+    init: true
+    command: httpd -f -h /site
+    ports: ["8070:80"]
+    volumes: [data:/data]
+    environment: ["PASSWORD=${{PASSWORD:-none}}"]
+    labels: ["io.drover.lb.web.host=${{HOST:-shop.example}}", io.drover.lb.web.port=80]
+    deploy: {QUICK}
+volumes: {{data: VOLUME}}
+"""
+
+
+@pytest.fixture(scope="module")
+def cluster(lab, workdir, config_dir):
+    with clustered(lab, workdir, config_dir, compose_option(), buildx_option(), ENTRIES) as nodes:
+        yield nodes
+
+
+@pytest.fixture
+def git(lab, cluster, tmp_path):
+    with git_server(lab.hosts[0], tmp_path, port=9444) as server:
+        server.commit("shop", site("production"))
+        deploy(cluster[0], "shop", "--git", server.url("shop") + "#main", "--ca", server.ca, "--poll=5s",
+               "--set=PASSWORD=of-production")
+        yield server
+        plugin.run(cluster[0], "stack", "preview", "disable", "--force", "shop", timeout=180)
+        remove_all(cluster[0])
+
+
+def site(text, volume="{}"):
+    return {"compose.yaml": SITE.replace("VOLUME", volume), "index.html": text,
+            "Dockerfile": "FROM busybox\nCOPY index.html /site/\n"}
+
+
+def await_preview(node, state):
+    def listed():
+        return node.api.get("/drover/stacks/shop/previews").json()["Previews"]
+
+    return wait_until(lambda: [each for each in listed() if each["State"] == state], 90, what=listed)[0]
+
+
+def test_a_preview_follows_its_branch_and_goes_with_it(cluster, git):
+    one, two, _ = cluster
+    run_in(one, "shop_app", "touch /data/orders")
+    plugin.run(two, "stack", "preview", "enable", "shop", "--branches=preview/*", "--set=HOST={name}.example")
+    git.git("shop", "checkout", "-b", "preview/Blue_Button")
+    git.commit("shop", site("blue"))
+    preview = await_preview(two, "deployed")
+    host, name = preview["Name"] + ".example", preview["Stack"]
+    wait_until(lambda: answering(two, host) == "blue", 30, what="the preview's host name")
+    assert answering(two, "shop.example") == "production"
+    assert run_in(two, name + "_app", "ls /data; echo $PASSWORD") == "none"
+
+    git.commit("shop", site("bluer"))
+    wait_until(lambda: answering(two, host) == "bluer", 90, what="the next commit")
+    git.git("shop", "checkout", "main")
+    git.git("shop", "branch", "-D", "preview/Blue_Button")
+    wait_until(lambda: name not in one.docker("service", "ls") + one.docker("volume", "ls"), 90, what="the removal")
+    assert run_in(one, "shop_app", "ls /data") == "orders"
+
+
+def test_a_preview_cannot_take_the_data_or_the_host_name_of_production(one, git):
+    plugin.run(one, "stack", "preview", "enable", "shop")
+    git.git("shop", "checkout", "-b", "greedy")
+    git.commit("shop", site("greedy"))
+    assert "shop.example" in plugin.error(one, "stack", "preview", "add", "shop", "--ref=greedy", timeout=180)
+    plugin.run(one, "stack", "preview", "enable", "shop", "--set=HOST={name}.example")
+    for volume in ("{name: shop_data}", "{name: shop_data, external: true}"):
+        git.commit("shop", site("greedy", volume))
+        assert "shop_data" in plugin.error(one, "stack", "preview", "add", "shop", "--ref=greedy", timeout=180)
+    assert answering(one, "shop.example") == "production"

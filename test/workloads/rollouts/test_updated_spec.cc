@@ -1,0 +1,36 @@
+#include "workloads/rollouts/updated_spec.h"
+
+#include <criterion/criterion.h>
+
+#include "workloads/apps/model/json_edit.h"
+
+Test(updated_spec, only_what_the_old_image_contributed_is_left_out) {
+  const char* image = R"({"Config":{"Entrypoint":["e"],"Cmd":["c"],"User":"u","Env":["V=1"],
+      "Labels":{"version":"1"},"ExposedPorts":{"80/tcp":{}}}})";
+  const char* cases[][3] = {
+      {R"({"Entrypoint":["e"],"Cmd":["c"]})", "Cmd", ""},
+      {R"({"Entrypoint":["own"],"Cmd":["c"]})", "Cmd", R"(["c"])"},
+      {R"({"User":"u"})", "User", ""},
+      {R"({"User":"own"})", "User", "own"},
+      {R"({"Env":["OWN=1","V=1"]})", "Env", R"(["OWN=1"])"},
+      {R"({"Labels":{"version":"1"}})", "Labels", R"({"com.docker.compose.image":"new"})"},
+      {R"({"ExposedPorts":{"80/tcp":{},"81/tcp":{}}})", "ExposedPorts", R"({"81/tcp":{}})"},
+      {R"({"ExposedPorts":{"80/tcp":{}},"HostConfig":{"PortBindings":{"80/tcp":[]}}})",
+       "ExposedPorts", R"({"80/tcp":{}})"}};
+  for (const auto& [spec, path, expected] : cases) {
+    const apps::JsonEdit updated(rollouts::updatedSpec(spec, "{}", image, "new").value());
+    cr_expect_eq(apps::plainText(updated[path]), expected, "%s", spec);
+  }
+}
+
+Test(updated_spec, anonymous_volumes_are_passed_on_but_not_to_a_second_writer) {
+  const char* container = R"({"Mounts":[{"Type":"volume","Name":"n","Destination":"/n","RW":true},
+      {"Type":"volume","Name":"0f","Destination":"/a","RW":true}]})";
+  const apps::JsonEdit updated(
+      rollouts::updatedSpec(R"({"HostConfig":{"Binds":["n:/n"]}})", container, "{}", "").value());
+  cr_expect_eq(apps::plainText(updated["HostConfig.Mounts"]),
+               R"([{"Type":"volume","Source":"0f","Target":"/a","ReadOnly":false}])");
+  const char* overlapping = R"({"Labels":{"com.docker.compose.container-number":"1",
+      "io.drover.update.order":"start-first"}})";
+  cr_expect(!rollouts::updatedSpec(overlapping, container, "{}", "").ok());
+}

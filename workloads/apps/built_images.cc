@@ -1,0 +1,144 @@
+#include "workloads/apps/built_images.h"
+
+#include <algorithm>
+
+#include "base/fault.h"
+#include "base/url.h"
+#include "docker/built_image.h"
+#include "docker/image_content.h"
+#include "workloads/apps/model/json_edit.h"
+#include "workloads/orchestrator/images/image_source.h"
+
+namespace apps {
+
+base::Task<catalog::NodeReply> BuiltImages::inspect(cluster::Node node,
+                                                    const std::string& image) const {
+  return site_.context.nodeClient.get(std::move(node),
+                                      "/images/" + base::encodeQueryValue(image) + "/json");
+}
+
+base::Task<catalog::Locator::Holders> BuiltImages::holdersOf(const std::string& image) const {
+  return site_.context.locator.holders(catalog::Kind::image, base::encodeQueryValue(image));
+}
+
+base::Task<BuiltImage> BuiltImages::name(cluster::Node node, Result result) {
+  catalog::Context& c = site_.context;
+  const catalog::NodeReply built = co_await inspect(node, result.tag);
+  const std::string content = docker::imageContent(built.body);
+  if (content.empty())
+    throw base::ApiError(503, "cannot inspect image " + result.tag + ": " + built.why());
+  std::string id = plainText(JsonEdit(built.body)["Id"]);
+  const bool isKnown = std::ranges::count(result.ids, id) > 0;
+  const bool needsTrust = result.isAdmins && c.restrictions.hasDeployers;
+  if (needsTrust && !isKnown && !result.ids.empty())
+    throw base::ApiError(409, "the tag " + result.tag + " was moved after the build; deploy again");
+
+  const std::string repository = docker::imageRepository(result.tag);
+  BuiltImage image{repository + ":" + content, docker::imagePlatform(built.body)};
+  // With the containerd store, an unchanged build has a new ID.
+  const catalog::NodeReply earlier = co_await inspect(node, image.name);
+  const std::string earlierId = plainText(JsonEdit(earlier.body)["Id"]);
+  if (docker::imageContent(earlier.body) == content &&
+      !c.locator.isStale(node.id, image.name, earlierId)) {
+    id = earlierId;
+  } else {
+    base::HttpCall tag = catalog::changeCall(
+        "POST", "/images/" + id + "/tag?repo=" + repository + "&tag=" + content);
+    const catalog::NodeReply tagged =
+        co_await c.nodeClient.change(node, std::move(tag), docker::Effect::containers, "");
+    if (!tagged.done)
+      throw base::ApiError(503, "cannot tag image " + image.name + ": " + tagged.why());
+  }
+  // The cleanup removes a temporary tag that stays.
+  base::HttpCall untag =
+      catalog::changeCall("DELETE", "/images/" + base::encodeQueryValue(result.tag));
+  co_await c.nodeClient.change(node, std::move(untag), docker::Effect::containers, "");
+  if (node.self) c.publisher.imagesChanged();
+  std::vector<cluster::Node> nodes{node};
+  co_await orchestrator_.catchUp.with(std::move(nodes));
+  std::vector<std::string> ids{id};
+  if (needsTrust && isKnown) co_await orchestrator_.adminImages.confirm(image.name, std::move(ids));
+  co_return image;
+}
+
+base::Task<BuiltImage> BuiltImages::adopt(std::string tag, bool isAdmins) {
+  const catalog::Locator::Holders holders = co_await holdersOf(tag);
+  if (holders.up.empty())
+    throw base::ApiError(400, "no node of this environment has the image " + tag +
+                                  " that was just built; check that \"docker buildx ls\" selects "
+                                  "the builder of your Docker context");
+  Result result{tag, {}, isAdmins};
+  if (isAdmins && site_.context.restrictions.hasDeployers) {
+    const std::optional<orchestrator::AdminImage> known =
+        co_await orchestrator_.adminImages.findSettled(tag);
+    if (known) result.ids = known->ids;
+  }
+  co_return co_await name(holders.up.front(), std::move(result));
+}
+
+base::Task<> BuiltImages::copy(std::string image, cluster::Node from, cluster::Node to,
+                               std::string& error, size_t& copies) {
+  try {
+    co_await orchestrator_.images.send(std::move(image), std::move(from), to);
+    copies++;
+  } catch (const std::exception& failure) {
+    error = "node " + to.name + ": " + failure.what();
+  }
+}
+
+base::Task<> BuiltImages::secure(std::string image, std::string name) {
+  const catalog::Locator::Holders holders = co_await holdersOf(image);
+  if (holders.up.empty())
+    throw base::ApiError(503,
+                         "no node that is up has image " + image + "; deploy again to build it");
+  const services::ServiceDirectory& directory = site_.services.directory;
+  std::set<std::string> busy;  // the IDs of nodes
+  if (const services::Service* service = name.empty() ? nullptr : directory.service(name).object) {
+    for (const auto& each : directory.tasksOf(service->id)) {
+      if (isLive(each.second)) busy.insert(each.second.node);
+    }
+  }
+  size_t copies = holders.up.size();
+  std::string error;
+  std::vector<cluster::Node> others;
+  base::Scope copying(base::tellFaults(site_.context.log, "built images"));
+  for (const cluster::Node& node : site_.context.nodes.nodes()) {
+    if (!node.up || std::ranges::count(holders.up, node.id, &cluster::Node::id) > 0) continue;
+    if (busy.contains(std::string(node.id.text()))) {
+      copying.spawn(copy(image, holders.up.front(), node, error, copies));
+    } else {
+      others.push_back(node);
+    }
+  }
+  while (!copying.empty()) co_await copying.taskEnded().wait();
+  for (const cluster::Node& node : others) {
+    if (copies < 2) co_await copy(image, holders.up.front(), node, error, copies);
+  }
+  if (copies < 2 && !error.empty())
+    throw base::ApiError(503, "cannot store a second copy of image " + image + ": " + error);
+}
+
+base::Task<> BuiltImages::fetch(std::string image) {
+  const catalog::Context& c = site_.context;
+  const catalog::Locator::Holders holders = co_await holdersOf(image);
+  const std::optional<cluster::Node> self = c.locator.node(c.nodes.self());
+  if (!self || holders.platforms.contains(self->id)) co_return;
+  const std::optional<cluster::Node> source =
+      orchestrator::chooseImageSource(holders, c.nodes.nodeViews(), self->id, "");
+  if (source) co_await orchestrator_.images.send(std::move(image), *source, *self);
+}
+
+base::Task<> BuiltImages::requireAll(StackSpecs specs) {
+  for (const auto& each : specs.services) {
+    const std::string image = plainText(JsonEdit(each.second)["TaskTemplate.ContainerSpec.Image"]);
+    if (!docker::isBuiltImage(image)) continue;
+    const catalog::Locator::Holders holders = co_await holdersOf(image);
+    if (holders.up.empty())
+      throw base::ApiError(
+          409, "service " + each.first + ": no node that is up has the built image " + image +
+                   (holders.down ? "; node " + holders.down->name + " has it" : "") +
+                   "; deploy from the project's directory or from Git to build it again");
+  }
+}
+
+}  // namespace apps

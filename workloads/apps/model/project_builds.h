@@ -1,0 +1,35 @@
+#pragma once
+
+// The services of a Compose project whose images are built. Pure.
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "workloads/apps/model/stack.h"
+
+namespace apps {
+
+struct ServiceBuild {
+  std::string service;     // its key
+  std::string definition;  // the JSON of its `build`, with `platforms` if the service has one
+  bool hasImage = false;
+  std::vector<std::string> users = {};  // the keys of the services that run the image
+};
+
+struct ProjectBuilds {
+  std::vector<ServiceBuild> services;
+  // Compose's output without these builds and the secrets that only they use. Their services have a
+  // placeholder as their image.
+  std::string json;
+};
+
+// `json` is Compose's output. A service with both `build` and `image` counts only with `buildsAll`
+// or with `pull_policy: build`.
+ProjectBuilds takeBuilds(const std::string& stack, const std::string& json, bool buildsAll);
+
+// Gives the users of a build its image, and keeps them on nodes of the image's platform.
+void useBuiltImage(const std::string& stack, const ServiceBuild& build, const BuiltImage& image,
+                   StackSpecs& specs);
+
+}  // namespace apps

@@ -1,0 +1,88 @@
+#include "workloads/apps/preview_checks.h"
+
+#include <algorithm>
+
+#include "workloads/apps/model/json_edit.h"
+#include "workloads/apps/model/preview.h"
+#include "workloads/apps/model/preview_specs.h"
+#include "workloads/apps/model/stopping.h"
+#include "workloads/services/node/route_checks.h"
+
+namespace apps {
+namespace {
+
+labels::Routes routesOfSpec(const std::string& spec) {
+  return labels::mayAskForRoutes(spec)
+             ? services::servedRoutesOf(services::ServiceSpec(startedSpec(spec)))
+             : labels::Routes();
+}
+
+// Also those of stopped services.
+std::set<std::string> hostsOfOthers(const Site& site, const std::string& stack) {
+  const auto isOther = [&stack](const std::string& workload) {
+    return !workload.starts_with(stack + "_");
+  };
+  std::vector<labels::Router> routers = site.balancer.runningRoutesOf(isOther).routers;
+  for (const auto& [id, service] : site.services.directory.services()) {
+    if (isOther(service.asked.name))
+      std::ranges::move(routesOfSpec(service.spec).routers, std::back_inserter(routers));
+  }
+  std::set<std::string> hosts;
+  for (const labels::Router& router : routers) {
+    for (const labels::Condition& each : router.any) hosts.insert(ingress::exactHost(each));
+  }
+  return hosts;
+}
+
+void requireOwnRoutes(const Site& site, const std::string& stack, const StackSpecs& specs) {
+  const std::set<std::string> taken = hostsOfOthers(site, stack);
+  for (const auto& [name, spec] : specs.services) {
+    const labels::Routes routes = routesOfSpec(spec);
+    const std::string subject = "service " + name;
+    if (!std::ranges::all_of(routes.services, &labels::RoutedService::isOwn))
+      refuseInPreview(subject, "send the requests of a route to other servers");
+    for (const labels::Router& router : routes.routers) {
+      for (const labels::Condition& each : router.any) {
+        const std::string host = ingress::exactHost(each);
+        if (host.empty())
+          refuseInPreview(subject, "have the route " + router.name + " without an exact host");
+        if (taken.contains(host))
+          throw base::ApiError(
+              400, (subject + ": another application has the host ").append(host) +
+                       "; take the host from a variable, and give previews their own with --set");
+      }
+    }
+  }
+}
+
+}  // namespace
+
+bool isPreview(const catalog::ObjectStore& store, const std::string& stack) {
+  return std::ranges::any_of(store.list(previewsKind), [&stack](const auto& each) {
+    const PreviewSet& set = each.second;
+    return stack.starts_with(set.stack) &&
+           std::ranges::any_of(set.previews, [&](const Preview& preview) {
+             return preview.exists() && set.stackOf(preview.ref) == stack;
+           });
+  });
+}
+
+void confinePreview(const Site& site, const StackAccess& access, Draft& draft) {
+  const std::string& stack = draft.stack.name;
+  std::ranges::move(confineSpecs(stack, draft.content.specs),
+                    std::back_inserter(draft.plan.warnings));
+  const allowlist::Verdict verdict = access.judge(draft.content.specs);
+  if (!verdict.isAllowed())
+    throw base::ApiError(400, "a preview has the limits of a member: " + verdict.refusal);
+  for (const allowlist::Reference& each : verdict.references) {
+    using Kind = allowlist::Reference::Kind;
+    // The names of secrets and configs have been checked, and these references have their IDs.
+    if (each.kind == Kind::secret || each.kind == Kind::config) continue;
+    if (each.name != stack && !each.name.starts_with(stack + "_") &&
+        !each.name.starts_with(stack + "/"))
+      refuseInPreview("stack " + stack, "refer to " + each.name + " in " + each.field);
+  }
+  requireOwnRoutes(site, stack, draft.content.specs);
+}
+
+}  // namespace apps

@@ -1,0 +1,16 @@
+#pragma once
+
+// What every deploy of a preview has to pass, whoever asks for it.
+
+#include "workloads/apps/sources.h"
+#include "workloads/apps/stack_access.h"
+
+namespace apps {
+
+bool isPreview(const catalog::ObjectStore& store, const std::string& stack);
+
+// Anybody who can push a branch writes these files. Throws base::ApiError unless they pass the
+// allow-list, refer only to the preview's own objects, and have routes only for hosts of their own.
+void confinePreview(const Site& site, const StackAccess& access, Draft& draft);
+
+}  // namespace apps

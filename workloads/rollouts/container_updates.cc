@@ -1,0 +1,164 @@
+#include "workloads/rollouts/container_updates.h"
+
+#include <algorithm>
+
+#include "base/url.h"
+#include "cluster/catalog/container_spec.h"
+#include "cluster/catalog/retiring_name.h"
+#include "docker/image_pull.h"
+#include "labels/update_labels.h"
+#include "workloads/rollouts/updated_spec.h"
+
+namespace rollouts {
+namespace {
+
+std::string specOfContainer(const catalog::Context& c,
+                            const catalog::ContainerIndex::Entry& entry) {
+  const cluster::Record* spec =
+      c.records.find(entry.second.owner, catalog::specRecordOf(entry.first));
+  return spec ? spec->value : "{}";
+}
+
+// Returns why the container cannot be replaced by itself, or an empty string.
+std::string whyTied(const catalog::Context& c, const orchestrator::Relocation& relocation,
+                    const catalog::ContainerIndex::Entry& entry) {
+  if (c.index.globals().contains(entry.first)) return "it is a global container";
+  for (const orchestrator::Unit& unit : relocation.unitsOn(entry.second.owner)) {
+    if (std::ranges::count(unit, entry.first) > 0 && unit.back() != entry.first)
+      return "other containers use its network or volumes, or are its sidekicks";
+  }
+  return {};
+}
+
+}  // namespace
+
+ContainerUpdates::ContainerUpdates(catalog::Context& c, orchestrator::Module& orchestrator,
+                                   services::ImageUpdate& images, Rollouts& rollouts, Notify notify)
+    : c_(c),
+      orchestrator_(orchestrator),
+      rollouts_(rollouts),
+      notify_(std::move(notify)),
+      poller_({c, images, "container-image-watch", catalog::RunsOn::leader,
+               [this] { return watchers(); }, std::bind_front(&ContainerUpdates::apply, this)}) {
+  c.feed.on(catalog::containerKind, {[this](const auto& record) {
+              if (catalog::findLabel(record.value.labels, labels::imageWatchLabel)) poller_.wake();
+            }});
+}
+
+std::vector<ContainerUpdates::Watcher> ContainerUpdates::watchers() {
+  std::vector<Watcher> all;
+  std::set<std::string> services;
+  for (const cluster::Node& node : c_.nodes.nodes()) {
+    for (const auto& [id, entry] : c_.index.of(node.id)) {
+      const catalog::ContainerFacts& facts = entry->second;
+      if (!catalog::findLabel(facts.labels, labels::imageWatchLabel) || facts.names.empty())
+        continue;
+      const labels::Labels own = catalog::labelMapOf(facts);
+      const base::milliseconds interval = labels::imageWatchOf(own);
+      // The engine lists a container with its image's ID once the tag has moved.
+      std::optional<docker::ImageReference> image =
+          docker::parseImageReference(docker::CreateRequest(specOfContainer(c_, *entry)).image());
+      if (!labels::isComposeReplica(own) || interval.count() == 0 || !image ||
+          !image->digest.empty())
+        continue;
+      if (image->tag.empty()) image->tag = "latest";
+      services.insert(labels::identityOf(own).fullService());
+      const bool isBusy = !node.up || facts.state != "running" || catalog::isRetiring(id, facts) ||
+                          catalog::parseMovingName(facts.names.front());
+      all.push_back({entry->first, std::move(*image), "", interval, isBusy});
+    }
+  }
+  std::erase_if(handled_, [this](const auto& each) { return !c_.index.find(each.first).entry; });
+  std::erase_if(failed_, [&](const auto& each) { return !services.contains(each.first); });
+  return all;
+}
+
+base::Task<> ContainerUpdates::apply(Watcher watcher, std::string digest) {
+  const catalog::ContainerIndex::Entry* entry = c_.index.find(watcher.id).entry;
+  const std::optional<cluster::Node> node =
+      entry ? c_.locator.node(entry->second.owner) : std::nullopt;
+  if (!node || !c_.leadership.hasQuorum() || handled_[watcher.id] == digest) co_return;
+  const labels::Labels own = catalog::labelMapOf(entry->second);
+  const std::string service = labels::identityOf(own).fullService(),
+                    running = entry->second.imageId, name = orchestrator::calledName(*entry),
+                    image = watcher.image.familiar();
+  const auto isRunning = [&](const std::string& id) { return c_.locator.isSameImage(id, running); };
+  if (failed_[service] == digest ||
+      std::ranges::any_of(c_.locator.recordedImages(watcher.image.repository() + "@" + digest),
+                          isRunning))
+    co_return;
+  if (labels::notifiesOfImage(own)) {
+    notify_("image-available", "container " + name + " can be updated to " + image + "@" + digest);
+    handled_[watcher.id] = digest;
+    co_return;
+  }
+  const std::string imageId = co_await pull(*node, image, digest);
+  const bool isCurrent = isRunning(imageId);
+  base::Status replaced;
+  if (!isCurrent) replaced = co_await replace(*node, watcher.id, imageId);
+  handled_[watcher.id] = digest;
+  if (isCurrent) co_return;
+  if (replaced.ok()) {
+    c_.log.info("container updated to a new image from its registry",
+                {{"name", name}, {"image", image + "@" + digest}});
+    co_return;
+  }
+  failed_[service] = digest;
+  c_.log.warn("failed to update a container to a new image",
+              {{"name", name}, {"reason", replaced.why()}});
+  notify_("deploy-failed", "container " + name + " keeps its image, because its update to " +
+                               image + "@" + digest + " has failed: " + replaced.why());
+}
+
+base::Task<std::string> ContainerUpdates::pull(cluster::Node node, std::string image,
+                                               std::string digest) {
+  orchestrator::ImageTrust& trust = orchestrator_.localCreate.trust();
+  const std::string objection = co_await trust.whyReplacesBuild(image + "@" + digest, "", true);
+  if (!objection.empty()) throw base::ApiError(409, objection);
+  base::HttpCall call = docker::pullCall(image, trust.pullHeaders(image, ""));
+  catalog::NodeReply reply =
+      co_await c_.nodeClient.change(node, std::move(call), docker::Effect::containers, "");
+  if (reply.done) docker::pulled({reply.status, reply.head, reply.body}).throwIfFailed();
+  if (reply.done)
+    reply = co_await c_.nodeClient.get(node, "/images/" + base::encodeQueryValue(image) + "/json");
+  if (!reply.done) throw base::ApiError(500, "cannot pull image " + image + ": " + reply.why());
+  co_await orchestrator_.images.reportPull(image, node);
+  std::vector<cluster::Node> nodes{node};
+  co_await orchestrator_.catchUp.with(std::move(nodes));
+  co_return std::string(base::text(base::parseJson(reply.body), "Id"));
+}
+
+base::Task<base::Status> ContainerUpdates::replace(cluster::Node node, std::string container,
+                                                   std::string imageId) {
+  const std::shared_ptr<void> turn = co_await orchestrator_.relocation.turn();
+  const catalog::NodeReply inspected = co_await c_.nodeClient.inspect(node, container);
+  const std::string oldImageId(base::text(base::parseJson(inspected.body), "Image"));
+  const catalog::NodeReply oldImage =
+      co_await c_.nodeClient.get(node, "/images/" + oldImageId + "/json");
+  const catalog::ContainerIndex::Entry* entry = c_.index.find(container).entry;
+  if (!entry || !inspected.done || oldImage.status == 0)
+    throw base::ApiError(503, "cannot inspect container " + container);
+  if (!oldImage.done) co_return base::Status::failed("cannot inspect its image: " + oldImage.why());
+  if (const std::string why = whyTied(c_, orchestrator_.relocation, *entry); !why.empty())
+    co_return base::Status::failed(why + "; update it with \"docker compose up\"");
+  const base::Result<std::string> spec =
+      updatedSpec(specOfContainer(c_, *entry), inspected.body, oldImage.body, imageId);
+  if (!spec.ok()) co_return spec.status();
+  const orchestrator::ContainerMove::Update update{
+      [&spec](docker::CreateRequest& request) { request = docker::CreateRequest(spec.value()); },
+      std::bind_front(&ContainerUpdates::awaitReady, this, node, container)};
+  orchestrator::Unit unit{container};
+  const base::Result<orchestrator::Unit> moved =
+      co_await orchestrator_.moves.run(std::move(unit), node, node, &update);
+  co_return moved.status();
+}
+
+base::Task<base::Status> ContainerUpdates::awaitReady(cluster::Node node, std::string predecessor,
+                                                      std::string successor) {
+  base::Task<> wait =
+      rollouts_.awaitReady(std::move(node), std::move(successor), std::move(predecessor));
+  const base::Status ready = co_await base::statusOf(std::move(wait));
+  co_return ready.ok() ? ready : base::Status::failed("the new container " + ready.why());
+}
+
+}  // namespace rollouts

@@ -1,0 +1,40 @@
+#pragma once
+
+// Replaces Compose's containers that have the label io.drover.image.watch when their registry has a
+// new image. The leader does this, one container at a time, as a move to the container's own node:
+// the old container stays until the new one is ready. A failed image is not tried again.
+
+#include <map>
+#include <string>
+
+#include "workloads/rollouts/rollouts.h"
+#include "workloads/services/store/image_poller.h"
+
+namespace rollouts {
+
+class ContainerUpdates {
+ public:
+  // All must outlive it.
+  ContainerUpdates(catalog::Context& c, orchestrator::Module& orchestrator,
+                   services::ImageUpdate& images, Rollouts& rollouts, Notify notify);
+
+ private:
+  using Watcher = services::ImagePoller::Watcher;
+  std::vector<Watcher> watchers();
+  base::Task<> apply(Watcher watcher, std::string digest);
+  // Returns the ID of the image on that node.
+  base::Task<std::string> pull(cluster::Node node, std::string image, std::string digest);
+  base::Task<base::Status> replace(cluster::Node node, std::string container, std::string imageId);
+  base::Task<base::Status> awaitReady(cluster::Node node, std::string predecessor,
+                                      std::string successor);
+
+  catalog::Context& c_;
+  orchestrator::Module& orchestrator_;
+  Rollouts& rollouts_;
+  const Notify notify_;
+  std::map<std::string, std::string> handled_;  // by container, the last digest that was acted on
+  std::map<std::string, std::string> failed_;   // by Compose's service, likewise
+  services::ImagePoller poller_;
+};
+
+}  // namespace rollouts

@@ -1,0 +1,113 @@
+#include "workloads/rollouts/readiness.h"
+
+#include <algorithm>
+
+#include "base/duration.h"
+#include "base/offload.h"
+#include "base/wall_clock.h"
+#include "cluster/catalog/container_spec.h"
+#include "docker/container_address.h"
+#include "docker/status_text.h"
+#include "ingress/ports/exposure.h"
+#include "ingress/routing/backend_probe.h"
+#include "labels/decode.h"
+#include "labels/update_labels.h"
+
+namespace rollouts {
+namespace {
+
+constexpr std::chrono::seconds steadyWithoutCheck(5);
+
+// Whether each published or routed TCP port of a container accepts connections.
+using OpenPorts = std::map<uint16_t, bool>;
+
+base::Task<OpenPorts> probePorts(base::Loop& loop, std::string id, std::string inspection) {
+  const std::string spec = catalog::specOf(id, inspection).value_or("{}");
+  const std::optional<ingress::Exposure> exposure = ingress::exposureOf(spec);
+  std::set<uint16_t> ports = exposure ? ingress::portsOf(*exposure) : std::set<uint16_t>();
+  for (const docker::PortBinding& each : docker::CreateRequest(spec).portBindings()) {
+    if (each.port.ends_with("/tcp"))
+      ports.insert(static_cast<uint16_t>(std::strtoul(each.port.c_str(), nullptr, 10)));
+  }
+  const std::string address = docker::addressOf(inspection).address;
+  std::set<ingress::ProbeTarget> targets;
+  for (const uint16_t each : ports) targets.insert({id, address, each});
+  OpenPorts open;
+  if (targets.empty() || address.empty()) co_return open;
+  auto work = [targets] { return ingress::probeServers(targets); };
+  const ingress::ProbeResults results = co_await base::offload(loop, std::move(work));
+  for (const ingress::ProbeTarget& each : targets)
+    open[each.port] = results.contains(each) && results.at(each) == ingress::ProbeResult::accepted;
+  co_return open;
+}
+
+// A published port may be unused, as that of a debugger is. Returns 0 if no port is missing.
+uint16_t missingPort(const OpenPorts& own, const OpenPorts& before) {
+  for (const auto& [port, isOpen] : own) {
+    if (!isOpen && before.contains(port) && before.at(port)) return port;
+  }
+  const auto hasOpenPort = [](const OpenPorts& all) {
+    return std::ranges::any_of(all, [](const auto& each) { return each.second; });
+  };
+  return !own.empty() && !hasOpenPort(own) && hasOpenPort(before) ? own.begin()->first : 0;
+}
+
+// The engine does not know the verdict on a container that the nodes check.
+std::string healthOf(const catalog::ContainerIndex& index, const std::string& id,
+                     const rapidjson::Value& state, const labels::Labels& own) {
+  if (labels::decode(own).policy.health.kind == labels::HealthCheck::Kind::none) {
+    const std::string_view status = base::text(base::child(state, "Health"), "Status");
+    return std::string(status == "none" ? "" : status);
+  }
+  const catalog::ContainerIndex::Entry* entry = index.find(id).entry;
+  return entry && !entry->second.health.empty() ? entry->second.health : "starting";
+}
+
+}  // namespace
+
+base::Task<Readiness> checkReadiness(catalog::Context& c, std::string container,
+                                     std::string predecessor) {
+  using enum Readiness::State;
+  const cluster::Node here = catalog::NodeClient::here();
+  const catalog::NodeReply found = co_await c.nodeClient.inspect(here, container);
+  if (found.status == 404) co_return Readiness{failed, "was removed"};
+  if (!found.done) throw base::ApiError(503, found.why());
+  const rapidjson::Document json = base::parseJson(found.body);
+  const rapidjson::Value& state = base::child(json, "State");
+  const auto given = base::textMap(base::child(json, "Config"), "Labels");
+  const labels::Labels own(given.begin(), given.end());
+  const std::string_view status = base::text(state, "Status");
+  const bool isNew = status == "created";
+  const std::chrono::nanoseconds age =
+      base::wallTime() - std::chrono::nanoseconds(docker::parseTime(
+                             isNew ? base::text(json, "Created") : base::text(state, "StartedAt")));
+  if (!isNew && status != "running" && status != "paused")
+    co_return Readiness{failed,
+                        "exited with status " + std::to_string(base::number(state, "ExitCode"))};
+
+  const std::string health = healthOf(c.index, container, state, own);
+  std::string why = "has not run for " + base::shortDuration(steadyWithoutCheck);
+  if (status != "running") {
+    why = isNew ? "has not been started" : "is paused";
+  } else if (!health.empty()) {
+    if (health == "healthy") co_return Readiness{ready};
+    if (health == "unhealthy") co_return Readiness{failed, "is unhealthy"};
+    why = "has not passed its health check";
+  } else if (age >= steadyWithoutCheck) {
+    const catalog::NodeReply earlier = co_await c.nodeClient.inspect(here, predecessor);
+    const OpenPorts before = co_await probePorts(c.loop, predecessor, earlier.body);
+    const OpenPorts now = co_await probePorts(c.loop, container, found.body);
+    const uint16_t port = missingPort(now, before);
+    if (port == 0) co_return Readiness{ready};
+    why = "accepts no connections on port " + std::to_string(port);
+  }
+  if (base::number(json, "RestartCount") > 0)
+    co_return Readiness{failed, "exited and was restarted"};
+  const base::milliseconds deadline = labels::updateDeadlineOf(own);
+  // A deadline below the time that a container has to run would fail every update.
+  if (age < std::max<base::milliseconds>(deadline, steadyWithoutCheck))
+    co_return Readiness{pending, why};
+  co_return Readiness{failed, why + " after " + base::shortDuration(deadline)};
+}
+
+}  // namespace rollouts

@@ -1,0 +1,24 @@
+#pragma once
+
+// Whether a container of this node can take over from its predecessor.
+
+#include <string>
+
+#include "cluster/catalog/context.h"
+
+namespace rollouts {
+
+struct Readiness {
+  enum class State { pending, ready, failed };
+  State state = State::pending;
+  std::string why = {};  // completes "the container", unless it is ready
+};
+
+// A container is ready when it is healthy. Without a health check, it must have run for five
+// seconds, and accept connections on those of its published and routed TCP ports on which its
+// predecessor does. One that has failed can still become ready. Throws base::ApiError if the engine
+// does not respond. `c` must outlive the task.
+base::Task<Readiness> checkReadiness(catalog::Context& c, std::string container,
+                                     std::string predecessor);
+
+}  // namespace rollouts

@@ -1,0 +1,255 @@
+#include "workloads/rollouts/rollouts.h"
+
+#include <algorithm>
+
+#include "base/wall_clock.h"
+#include "cluster/catalog/retiring_name.h"
+#include "labels/update_labels.h"
+
+namespace rollouts {
+namespace {
+
+constexpr const char* rolloutRoute = "/drover/v1/rollouts";
+constexpr base::milliseconds checkEvery(200), checkFailedEvery(2'000);
+// The container's own deadline ends the wait earlier.
+constexpr std::chrono::hours longestRollout(24);
+
+void requireDone(const catalog::NodeReply& reply, const std::string& action) {
+  if (!reply.done) throw base::ApiError(500, "cannot " + action + ": " + reply.why());
+}
+
+bool isInSlot(const catalog::ContainerFacts& facts, const labels::Identity& identity) {
+  const std::string* service = catalog::findLabel(facts.labels, "com.docker.compose.service");
+  if (!service || *service != identity.service) return false;
+  const labels::Labels own = catalog::labelMapOf(facts);
+  return labels::isComposeReplica(own) && labels::identityOf(own) == identity;
+}
+
+}  // namespace
+
+Rollouts::Rollouts(catalog::Context& c, ingress::Module& ingress,
+                   orchestrator::Module& orchestrator, Notify notify)
+    : c_(c),
+      ingress_(ingress),
+      orchestrator_(orchestrator),
+      notify_(std::move(notify)),
+      locks_(c.loop),
+      controller_(
+          c, {.name = "rollouts", .wakesOnNodes = false}, [this] { reconcile(); },
+          [this] {
+            driven_.clear();
+            failures_.clear();
+          }) {
+  c.feed.on(catalog::containerKind, {[this](const auto& record) {
+              if (catalog::isRetiring(record.name, record.value)) controller_.wake();
+            }});
+  c.routes.addForNodes("POST", rolloutRoute,
+                       [this](const auto& request) { return servePeer(request.body); });
+  c.warnings.emplace_back([this] {
+    std::vector<std::string> warnings;
+    for (const cluster::Node& node : c_.nodes.nodes()) {
+      for (const auto& [id, entry] : c_.index.of(node.id)) {
+        if (!catalog::isRetiring(id, entry->second)) continue;
+        const auto failure = failures_.find(entry->first);
+        warnings.push_back(failure != failures_.end()
+                               ? failure->second.text
+                               : "container " + entry->second.names.front() + " on node " +
+                                     node.name + " stays until its successor is ready");
+      }
+    }
+    return warnings;
+  });
+}
+
+bool Rollouts::concerns(const catalog::ContainerIndex::Entry& container) const {
+  const labels::Labels own = catalog::labelMapOf(container.second);
+  if (!labels::isComposeReplica(own)) return false;
+  if (labels::asksToStartFirst(own)) return true;
+  const labels::Identity identity = labels::identityOf(own);
+  return std::ranges::any_of(c_.index.of(container.second.owner), [&](const auto& each) {
+    const catalog::ContainerFacts& facts = each.second->second;
+    return (catalog::isRetiring(each.first, facts) ||
+            catalog::findLabel(facts.labels, labels::updateOrderLabel)) &&
+           isInSlot(facts, identity);
+  });
+}
+
+base::Task<bool> Rollouts::defer(cluster::Node node, std::string container, Request request) {
+  return ask(std::move(node), {request == Request::stop ? "stop" : "remove", std::move(container)});
+}
+
+base::Task<> Rollouts::awaitSwitch(cluster::Node node, std::string container) {
+  Step step{"switch", std::move(container)};
+  co_await ask(std::move(node), std::move(step));
+}
+
+base::Task<> Rollouts::awaitReady(cluster::Node node, std::string container,
+                                  std::string predecessor) {
+  Step step{"ready", std::move(container), std::move(predecessor)};
+  co_await ask(std::move(node), std::move(step));
+}
+
+base::Task<bool> Rollouts::ask(cluster::Node node, Step step) {
+  if (node.self) co_return co_await serve(std::move(step));
+  const catalog::NodeReply reply = co_await catalog::postToPeer(
+      c_.causality, std::move(node), rolloutRoute, base::encodeJson(step), longestRollout);
+  // A node of an earlier release has no rollouts.
+  if (reply.status == 404) co_return false;
+  if (!reply.done) catalog::refusalOf(reply).throwIfFailed();
+  co_return base::isTrue(base::parseJson(reply.body), "Deferred");
+}
+
+base::Task<std::string> Rollouts::servePeer(std::string body) {
+  const bool isDeferred = co_await serve(base::decodeJson<Step>(base::parseJson(body)));
+  co_return base::JsonWriter().object().member("Deferred", isDeferred).endObject().text();
+}
+
+base::Task<bool> Rollouts::serve(Step step) {
+  if (step.name == "stop" || step.name == "remove") {
+    const Request request = step.name == "stop" ? Request::stop : Request::remove;
+    co_return co_await deferHere(step.container, request);
+  }
+  for (;;) {
+    base::Task<Readiness> check = step.name == "ready"
+                                      ? checkReadiness(c_, step.container, step.predecessor)
+                                      : advance(step.container);
+    const Readiness readiness = co_await std::move(check);
+    if (readiness.state == Readiness::State::ready) co_return false;
+    if (readiness.state == Readiness::State::failed) throw base::ApiError(500, readiness.why);
+    co_await base::sleepFor(c_.loop, checkEvery);
+  }
+}
+
+// The slot of a container that does not exist is empty.
+base::Task<Rollouts::LockedSlot> Rollouts::lockSlot(std::string container) {
+  const cluster::Node here = catalog::NodeClient::here();
+  const catalog::NodeReply found = co_await c_.nodeClient.inspect(here, container);
+  LockedSlot slot;
+  if (found.status == 404) co_return slot;
+  requireDone(found, "inspect container " + container);
+  const auto given = base::textMap(base::child(base::parseJson(found.body), "Config"), "Labels");
+  const labels::Labels own(given.begin(), given.end());
+  const std::string query = slotQuery(own);
+  slot.identity = labels::identityOf(own);
+  slot.lock = co_await locks_.acquire("slot", query);
+  const catalog::NodeReply listed = co_await c_.nodeClient.get(here, "/containers/json?" + query);
+  requireDone(listed, "list containers");
+  slot.members = readSlot(listed.body);
+  co_return slot;
+}
+
+base::Task<bool> Rollouts::deferHere(std::string container, Request request) {
+  const int64_t now = base::unixTime();  // a switch may hold the lock for long
+  const LockedSlot slot = co_await lockSlot(container);
+  const Effect effect = effectOf(request, slot.members, container, now);
+  if (effect == Effect::endsSlot) co_await removeRetiring(slot.members);
+  if (effect != Effect::deferred || request == Request::stop) co_return effect == Effect::deferred;
+  const std::string name =
+      catalog::retiringName(findMember(slot.members, container)->name, container);
+  const base::Status renamed = co_await orchestrator_.renames.renameLocal(container, name, "");
+  renamed.throwIfFailed();
+  co_await c_.publisher.published();
+  co_return true;
+}
+
+// The successor has the anonymous volumes.
+base::Task<> Rollouts::removeRetiring(const Slot& slot) {
+  const cluster::Node here = catalog::NodeClient::here();
+  for (const SlotMember& each : slot) {
+    if (!each.formerName) continue;
+    catalog::NodeReply reply = co_await c_.nodeClient.stop(here, each.id);
+    if (reply.done || reply.status == 404) reply = co_await c_.nodeClient.remove(here, each.id);
+    requireDone(reply, "remove container " + each.name);
+    orchestrator_.names.removed(c_.nodes.self(), each.id, {each.name});
+    failures_.erase(each.id);
+  }
+}
+
+void Rollouts::reconcile() {
+  for (const auto& [id, entry] : c_.index.of(c_.nodes.self())) {
+    if (catalog::isRetiring(id, entry->second) && driven_.insert(entry->first).second)
+      controller_.spawn(drive(entry->first));
+  }
+}
+
+base::Task<> Rollouts::drive(std::string retiring) {
+  Readiness readiness;
+  std::string lastError;
+  while (readiness.state != Readiness::State::ready) {
+    const bool hasFailed = readiness.state == Readiness::State::failed;
+    const base::milliseconds pause = hasFailed ? checkFailedEvery : checkEvery;
+    co_await base::sleepFor(c_.loop, pause);
+    try {
+      readiness = co_await advance(retiring);
+    } catch (const std::exception& error) {
+      readiness = {Readiness::State::failed};
+      if (std::exchange(lastError, error.what()) != lastError)
+        c_.log.warn("failed to continue a rollout, retrying",
+                    {{"container", retiring}, {"reason", lastError}});
+    }
+  }
+  failures_.erase(retiring);
+  driven_.erase(retiring);
+}
+
+base::Task<Readiness> Rollouts::advance(std::string container) {
+  using enum Readiness::State;
+  const LockedSlot slot = co_await lockSlot(std::move(container));
+  const SlotMember* retiring = nullptr;
+  for (const SlotMember& each : slot.members) {
+    if (each.formerName && (!retiring || each.isRunning())) retiring = &each;
+  }
+  if (!retiring) co_return Readiness{ready};
+  const SlotMember* successor = successorIn(slot.members);
+  if (!successor) co_return co_await settleOrphan(*retiring, slot.identity);
+
+  Readiness readiness = co_await checkReadiness(c_, successor->id, retiring->id);
+  if (readiness.state == ready) {
+    // Every node must know where the successor is reached before the old container is withdrawn.
+    co_await ingress_.containerPorts.settled();
+    co_await ingress_.withdrawal.tellAll();
+    co_await removeRetiring(slot.members);
+    c_.log.info("container replaced", {{"container", successor->id}, {"name", successor->name}});
+  }
+  if (readiness.state != failed) co_return readiness;
+  readiness.why = "container " + successor->name + " " + readiness.why + ", so the previous one " +
+                  (retiring->isRunning() ? "keeps serving" : "stays") + " as " + retiring->name +
+                  "; see \"docker logs " + successor->name + "\"";
+  const Failure earlier = std::exchange(failures_[retiring->id], {successor->id, readiness.why});
+  if (earlier.successor != successor->id) {
+    c_.log.warn("a rollout has failed", {{"container", successor->id}, {"reason", readiness.why}});
+    notify_("deploy-failed", readiness.why);
+  }
+  co_return readiness;
+}
+
+// The successor was moved or rescheduled, or else removed by another client than Compose.
+base::Task<Readiness> Rollouts::settleOrphan(const SlotMember& retiring,
+                                             const labels::Identity& identity) {
+  bool existsElsewhere = false, servesElsewhere = false;
+  for (const cluster::Node& node : c_.nodes.nodes()) {
+    for (const auto& [id, entry] : c_.index.of(node.id)) {
+      const catalog::ContainerFacts& facts = entry->second;
+      if (node.self || !isInSlot(facts, identity)) continue;
+      existsElsewhere = true;
+      servesElsewhere =
+          servesElsewhere || (node.up && facts.state == "running" && facts.restarts == 0 &&
+                              (facts.health.empty() || facts.health == "healthy"));
+    }
+  }
+  if (servesElsewhere) {
+    const Slot alone{retiring};
+    co_await removeRetiring(alone);
+  } else if (existsElsewhere) {
+    co_return Readiness{Readiness::State::failed, "its successor on another node is not ready"};
+  } else {
+    const base::Status renamed =
+        co_await orchestrator_.renames.renameLocal(retiring.id, *retiring.formerName, "");
+    renamed.throwIfFailed();
+    c_.log.info("container has its name again, because its successor was removed",
+                {{"container", retiring.id}, {"name", *retiring.formerName}});
+  }
+  co_return Readiness{Readiness::State::ready};
+}
+
+}  // namespace rollouts

@@ -1,0 +1,77 @@
+#pragma once
+
+// Keeps the old container of `docker compose up` running until its successor is ready, and then
+// switches the traffic. The node of the containers decides, by its engine's list, and needs no
+// quorum. A restarted droverd continues from the containers' names.
+
+#include <functional>
+#include <map>
+#include <set>
+#include <string>
+
+#include "base/keyed_lock.h"
+#include "workloads/orchestrator/module.h"
+#include "workloads/rollouts/readiness.h"
+#include "workloads/rollouts/slot.h"
+
+namespace rollouts {
+
+// Sends an event to the notification targets.
+using Notify = std::function<void(std::string event, std::string text)>;
+
+class Rollouts {
+ public:
+  // All must outlive it.
+  Rollouts(catalog::Context& c, ingress::Module& ingress, orchestrator::Module& orchestrator,
+           Notify notify);
+
+  // Returns whether Compose's requests for this container may belong to a rollout.
+  bool concerns(const catalog::ContainerIndex::Entry& container) const;
+
+  // These ask the container's node, and throw base::ApiError.
+
+  // Returns whether the request has been served, because the container has to keep running.
+  base::Task<bool> defer(cluster::Node node, std::string container, Request request);
+  // Waits until a container that was started has taken over from the retiring one, if there is any.
+  base::Task<> awaitSwitch(cluster::Node node, std::string container);
+  base::Task<> awaitReady(cluster::Node node, std::string container, std::string predecessor);
+
+ private:
+  struct LockedSlot {
+    base::KeyedLock::Guard lock;
+    Slot members;
+    labels::Identity identity;
+  };
+  struct Step {
+    std::string name, container, predecessor = {};
+    void fields(base::Fields& f) {
+      f("Step", name)("Container", container)("Predecessor", predecessor);
+    }
+  };
+
+  base::Task<bool> ask(cluster::Node node, Step step);
+  base::Task<bool> serve(Step step);
+  base::Task<std::string> servePeer(std::string body);
+  base::Task<LockedSlot> lockSlot(std::string container);
+  base::Task<bool> deferHere(std::string container, Request request);
+  void reconcile();
+  base::Task<> drive(std::string retiring);
+  // Takes the next step in the slot of this container. It is ready once none is retiring.
+  base::Task<Readiness> advance(std::string container);
+  base::Task<Readiness> settleOrphan(const SlotMember& retiring, const labels::Identity& identity);
+  base::Task<> removeRetiring(const Slot& slot);
+
+  catalog::Context& c_;
+  ingress::Module& ingress_;
+  orchestrator::Module& orchestrator_;
+  const Notify notify_;
+  base::KeyedLock locks_;
+  std::set<std::string> driven_;  // IDs of retiring containers
+  struct Failure {
+    std::string successor, text;
+  };
+  std::map<std::string, Failure> failures_;  // by the ID of the retiring container
+  catalog::Controller controller_;
+};
+
+}  // namespace rollouts

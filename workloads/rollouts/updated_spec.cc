@@ -1,0 +1,89 @@
+#include "workloads/rollouts/updated_spec.h"
+
+#include <algorithm>
+#include <set>
+
+#include "labels/text.h"
+#include "labels/update_labels.h"
+#include "workloads/apps/model/json_edit.h"
+#include "workloads/rollouts/overlap_rules.h"
+
+namespace rollouts {
+namespace {
+
+using apps::Json;
+using apps::JsonEdit;
+
+void dropImageDefaults(const JsonEdit& given, const Json& image, JsonEdit& spec) {
+  const auto isInherited = [&](const char* name) {
+    return apps::jsonText(given[name]) == apps::jsonText(base::child(image, name));
+  };
+  for (const char* name : {"Entrypoint", "WorkingDir", "User", "StopSignal", "Healthcheck"}) {
+    if (isInherited(name)) spec.erase(name);
+  }
+  // A container with its own entrypoint inherits no command.
+  if (isInherited("Cmd") && isInherited("Entrypoint")) spec.erase("Cmd");
+
+  std::vector<std::string> variables = base::texts(given.json(), "Env");
+  for (const std::string& each : base::texts(image, "Env")) std::erase(variables, each);
+  spec.setTexts("Env", variables);
+
+  apps::Labels own = apps::textMembers(given["Labels"]);
+  for (const auto& [name, value] : base::textMap(image, "Labels")) {
+    if (!name.starts_with("com.docker.compose.") && !name.starts_with("io.drover.") &&
+        own.contains(name) && own.at(name) == value)
+      own.erase(name);
+  }
+  spec.setLabels("Labels", own).erase("ExposedPorts");
+  for (const auto& [port, value] : apps::membersOf(given["ExposedPorts"])) {
+    if (!base::member(base::child(image, "ExposedPorts"), port.c_str()) ||
+        base::member(given["HostConfig.PortBindings"], port.c_str()))
+      spec.setMember("ExposedPorts", port, *value);
+  }
+}
+
+// Returns the target of one of them, or an empty string.
+std::string keepAnonymousVolumes(const JsonEdit& given, const JsonEdit& container, JsonEdit& spec) {
+  std::set<std::string, std::less<>> covered;  // targets
+  for (const std::string& each : base::texts(given["HostConfig"], "Binds")) {
+    const std::vector<labels::Part> parts = labels::parts(each, ':');
+    if (parts.size() > 1) covered.emplace(parts[1].text);
+  }
+  spec.erase("HostConfig.Mounts");
+  for (const Json& mount : base::elements(given["HostConfig.Mounts"])) {
+    if (base::text(mount, "Type") == "volume" && base::text(mount, "Source").empty()) continue;
+    covered.emplace(base::text(mount, "Target"));
+    spec.append("HostConfig.Mounts", mount);
+  }
+  std::string kept;
+  for (const Json& mount : base::elements(container["Mounts"])) {
+    const std::string target(base::text(mount, "Destination"));
+    if (base::text(mount, "Type") != "volume" || covered.contains(target) ||
+        covered.contains(target + "/"))
+      continue;
+    JsonEdit named;
+    named.setText("Type", "volume").setText("Source", base::text(mount, "Name"));
+    spec.append("HostConfig.Mounts",
+                named.setText("Target", target).setFlag("ReadOnly", !base::isTrue(mount, "RW")));
+    kept = target;
+  }
+  return kept;
+}
+
+}  // namespace
+
+base::Result<std::string> updatedSpec(std::string_view text, std::string_view container,
+                                      std::string_view oldImage, const std::string& newImageId) {
+  const JsonEdit given(text), image(oldImage);
+  JsonEdit spec(text);
+  dropImageDefaults(given, image["Config"], spec);
+  const std::string anonymous = keepAnonymousVolumes(given, JsonEdit(container), spec);
+  const apps::Labels all = apps::textMembers(given["Labels"]);
+  const labels::Labels own(all.begin(), all.end());
+  if (!anonymous.empty() && labels::startsFirst(own) && !labels::sharesData(own))
+    return base::Status::failed(whySharesData("the volume at " + anonymous));
+  // Compose recreates a container whose label names another image than its tag does.
+  return spec.setMember("Labels", "com.docker.compose.image", apps::textValue(newImageId)).text();
+}
+
+}  // namespace rollouts

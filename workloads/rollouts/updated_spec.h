@@ -1,0 +1,19 @@
+#pragma once
+
+// The request that creates a container again with a new image. Pure.
+
+#include <string>
+#include <string_view>
+
+#include "base/status.h"
+
+namespace rollouts {
+
+// `spec` is that of catalog/container_spec.h, and `container` and `oldImage` are inspections. The
+// engine has merged the old image's configuration into the container's, so the result leaves out
+// what equals it. It mounts the container's anonymous volumes. Fails if two containers would then
+// write to one of them.
+base::Result<std::string> updatedSpec(std::string_view spec, std::string_view container,
+                                      std::string_view oldImage, const std::string& newImageId);
+
+}  // namespace rollouts
