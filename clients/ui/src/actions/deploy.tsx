@@ -2,17 +2,56 @@
 
 import type { ReactElement, ReactNode } from "react";
 import type { Stack as StackRecord } from "../api/drover";
-import { deploy, usePlan, type Deployment } from "../api/deploy";
+import { useBuilds } from "../api/builds";
+import { buildsBefore, deploy, usePlan, type Deployment } from "../api/deploy";
+import { may } from "../api/identity";
+import { createStore, useStore, type Store } from "../api/store";
+import { BuildLog } from "../components/BuildLog";
 import { Obstacle } from "../components/Obstacle";
 import { PlanView, type ConsentProps } from "../components/PlanView";
+import { Status } from "../components/Status";
+import { progressState } from "../model/builds";
 import { docker } from "../model/commands";
 import { noConsent, planObstacle, withConsent, type Consent } from "../model/deploy";
+import { shortId } from "../model/format";
 import { action, type Action } from "./action";
 
-function Preview({ deployment, ...choice }: ConsentProps & { deployment: Deployment }): ReactElement {
+/** A submitted deployment whose plan has builds. */
+interface Attempt {
+  earlierBuilds: string[];
+  isWaiting: boolean;
+}
+
+function reveal(element: HTMLElement | null): void {
+  element?.scrollIntoView({ block: "nearest" });
+}
+
+/** It stays after a failure, because a new stack has no page that could show the log. */
+function AttemptedBuild({ stack, earlierBuilds, isWaiting }: Attempt & { stack: string }): ReactNode {
+  const build = useBuilds(stack, isWaiting).data?.find((each) => !earlierBuilds.includes(each.ID));
+  if (!build) return null;
+  return (
+    <div ref={reveal} className="section">
+      <p className="buttons">
+        <strong>Build of commit {shortId(build.Commit)}</strong>
+        <Status state={progressState(build)} />
+      </p>
+      {may("operate") && <BuildLog stack={stack} build={build} />}
+    </div>
+  );
+}
+
+interface PreviewProps extends ConsentProps {
+  deployment: Deployment;
+  lastAttempt: Store<Attempt | undefined>;
+}
+
+function Preview({ deployment, lastAttempt, ...choice }: PreviewProps): ReactElement {
   const plan = usePlan(deployment);
+  const attempt = useStore(lastAttempt);
   return (
     <>
+      {attempt && <AttemptedBuild stack={deployment.stack} {...attempt} />}
       <PlanView query={plan} {...choice} />
       <Obstacle reason={planObstacle(plan)} />
     </>
@@ -34,6 +73,7 @@ interface Planned extends Pick<Action, "label" | "submitLabel" | "title" | "desc
 }
 
 export function planned({ deployment, bodyOf, command, diff, onDone, fields, ...rest }: Planned): Action {
+  const lastAttempt = createStore<Attempt | undefined>(undefined);
   return action<string>({
     ...rest,
     permission: "deploy",
@@ -44,6 +84,7 @@ export function planned({ deployment, bodyOf, command, diff, onDone, fields, ...
       <>
         <Preview
           deployment={deployment}
+          lastAttempt={lastAttempt}
           consent={consentOf(values)}
           setConsent={(consent) => set("consent", JSON.stringify(consent))}
         />
@@ -52,7 +93,13 @@ export function planned({ deployment, bodyOf, command, diff, onDone, fields, ...
     ),
     command: (values) => withConsent(command(values), consentOf(values)),
     async run(values) {
-      await deploy({ ...deployment, body: { ...deployment.body, ...bodyOf?.(values) } }, consentOf(values));
+      const earlierBuilds = await buildsBefore(deployment);
+      lastAttempt.set(earlierBuilds && { earlierBuilds, isWaiting: true });
+      try {
+        await deploy({ ...deployment, body: { ...deployment.body, ...bodyOf?.(values) } }, consentOf(values));
+      } finally {
+        lastAttempt.set(earlierBuilds && { earlierBuilds, isWaiting: false });
+      }
       onDone?.();
       return undefined;
     },

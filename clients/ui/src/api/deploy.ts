@@ -3,6 +3,7 @@
 import { keepPreviousData, useQuery, type UseQueryResult } from "@tanstack/react-query";
 import { noFiles, pathsKept, type Consent } from "../model/deploy";
 import type { ExportedStack, Plan, Stack as StackRecord, StackFiles } from "./drover";
+import { listBuilds } from "./builds";
 import { ApiError, get, path, post, type Query } from "./client";
 import { queryClient } from "./queries";
 
@@ -45,12 +46,23 @@ export async function deploy(deployment: Deployment, consent: Consent): Promise<
 export function usePlan(deployment: Deployment, enabled = true): UseQueryResult<Plan> {
   return useQuery({
     queryKey: ["plan", deployment],
-    queryFn: ({ signal }) => request(deployment, { "dry-run": 1 }, signal),
+    async queryFn({ signal }) {
+      const plan = await request(deployment, { "dry-run": 1 }, signal);
+      // The builds of a plan for files are the client's, and only the CLI has the sources.
+      return deployment.body.Files ? { ...plan, Builds: [] } : plan;
+    },
     placeholderData: keepPreviousData,
     refetchOnWindowFocus: false,
     gcTime: 0,
     enabled,
   });
+}
+
+/** Returns the IDs of the stack's builds so far, or undefined if the deployment's plan has no builds. */
+export async function buildsBefore(deployment: Deployment): Promise<string[] | undefined> {
+  if (!queryClient.getQueryData<Plan>(["plan", deployment])?.Builds?.length) return undefined;
+  // A new stack is not found until its first build begins.
+  return (await listBuilds(deployment.stack).catch(() => [])).map((each) => each.ID);
 }
 
 /** A stack without revisions gets a file that is generated from its services. */

@@ -116,7 +116,7 @@ function Risks({ plan, consent, setConsent }: ConsentProps & { plan: Plan }): Re
 export function PlanView({ query, ...choice }: ConsentProps & { query: UseQueryResult<Plan> }): ReactElement {
   if (query.error) return <Failure error={query.error} retry={() => query.refetch()} />;
   if (!query.data) return <Skeleton />;
-  const { Changes: changes, Refusals } = query.data;
+  const { Changes: changes, Refusals, Builds = [] } = query.data;
   return (
     <div className="plan" role="group" aria-label="Plan" aria-busy={query.isFetching}>
       {Refusals?.map((text) => (
@@ -126,7 +126,20 @@ export function PlanView({ query, ...choice }: ConsentProps & { query: UseQueryR
         <Warning key={text}>{sentence(text)}</Warning>
       ))}
       <Risks plan={query.data} {...choice} />
-      <p role="status">{planSummary(changes)}</p>
+      <p role="status">{planSummary(changes, Builds.length)}</p>
+      {Builds.length > 0 && (
+        <ul className="changes">
+          {Builds.map(({ Service }) => (
+            <li key={Service}>
+              <span className="verb">Build</span>
+              <div>
+                <strong>{Service}</strong> <span className="muted">service</span>
+                <p className="muted">Its tasks are replaced if the image changes.</p>
+              </div>
+            </li>
+          ))}
+        </ul>
+      )}
       <Changes changes={changes} />
     </div>
   );

@@ -61,6 +61,8 @@ test("a command has no password", () => {
 test("a plan is summarized", () => {
   const change = (Action: Change["Action"], Restarts = false) => ({ Action, Restarts }) as Change;
   expect(planSummary([change("none")])).toMatch(/^No service/);
+  expect(planSummary([change("none")], 2)).toBe("2 to build.");
+  expect(planSummary([change("create")], 1)).toBe("1 to build, 1 to create.");
   expect(planSummary([change("update", true), change("create"), change("create")])).toBe(
     "2 to create, 1 to update. The tasks of 1 service are replaced.",
   );
@@ -123,6 +125,8 @@ test("only a current plan without an error can be deployed", () => {
   const loaded = { data, error: null, isPlaceholderData: false };
   expect(planWarnings(data)).toEqual(["No node fits db: no memory", "A is not set"]);
   expect(planObstacle(loaded)).toBeUndefined();
+  const Builds = [{ Service: "web", Repository: "web", HasImage: false }];
+  expect(planObstacle({ ...loaded, data: { ...data, Changes: [], Builds } })).toBeUndefined();
   expect(planObstacle({ ...loaded, data: undefined })).toBe("Waiting for the plan");
   expect(planObstacle({ ...loaded, isPlaceholderData: true })).toBe("Waiting for the plan");
   expect(planObstacle({ ...loaded, error: new Error("no") })).toBe("The plan has an error");

@@ -88,11 +88,12 @@ export function unanswered(questions: Question[], kept: Texts, typed: Texts): Qu
   return questions.filter((each) => each.Required && !each.Generated && !answerOf(each, kept, typed));
 }
 
-export function planSummary(changes: Change[]): string {
+export function planSummary(changes: Change[], builds = 0): string {
   const parts = (["create", "update", "recreate", "remove"] as const).flatMap((action) => {
     const number = changes.filter((each) => each.Action === action).length;
     return number > 0 ? `${number} to ${action}` : [];
   });
+  if (builds > 0) parts.unshift(`${builds} to build`);
   if (parts.length === 0) return "No service, network, secret or config changes.";
   const restarts = changes.filter((each) => each.Restarts && each.Action !== "create").length;
   return `${parts.join(", ")}.${restarts > 0 ? ` The tasks of ${count(restarts, "service")} are replaced.` : ""}`;

@@ -14,7 +14,9 @@ import { None } from "../../components/values";
 import { isProject, stackState, type Stack } from "../../model/stacks";
 import { ContainerTable } from "../containers/columns";
 import { serviceColumns, serviceName } from "../services/columns";
+import { Builds } from "./Builds";
 import { Files } from "./Files";
+import { Previews } from "./Previews";
 import { Progress } from "./Progress";
 import { Revisions } from "./Revisions";
 import { useStackRecords, useStacks } from "./useStacks";
@@ -89,6 +91,8 @@ function Details({ stack }: { stack: Stack }): ReactElement {
           ),
           Files: may("deploy") && record && <Files record={record} />,
           Revisions: record && <Revisions record={record} />,
+          Builds: record?.Git && <Builds stack={stack.name} />,
+          Previews: record?.Git && <Previews stack={stack.name} />,
         }}
       />
     </Page>
