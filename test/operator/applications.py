@@ -35,6 +35,8 @@ class Application:
     is_built: bool = False  # its image is built in the cluster, and is in no registry
     is_movable: bool = False  # has the label io.drover.rebalance=true
     is_protected: bool = False  # commits each row to the volumes "log" and "data", which have backups
+    builds_from: str | None = None  # "directory" or "git": the deploy builds its image, with ./site in it
+    overlaps: bool = False  # has the label io.drover.update.order=start-first
 
     @property
     def volumes(self):
@@ -63,6 +65,9 @@ APPLICATIONS = {each.name: each for each in (
     Application("blog", "compose", port=8003),
     Application("cache", "compose", is_movable=True),
     Application("bank", "compose", Data.VOLUME, is_protected=True),
+    Application("docs", "stack", replicas=2, builds_from="directory"),
+    Application("tracker", "stack", Data.VOLUME, builds_from="git"),
+    Application("front", "compose", port=8004, overlaps=True),
 )}
 
 
@@ -80,23 +85,32 @@ class Release:
     target_port: int = 80  # of the published port
     deadline: str | None = None
     policy: dict = field(default_factory=dict)  # changes to POLICY
+    build_step: str = "true"  # a command that the Dockerfile runs
 
 
 def response_of(app, release):
     """Returns what image/www/cgi-bin/row responds in this release."""
-    page = release.page if app.has_pages else "none"
+    page = release.page if app.has_pages or app.builds_from else "none"
     return f"{app.name} variable={release.variable} image={release.image} page={page}"
+
+
+def dockerfile(release):
+    """The shell replaces $REGISTRY. The step follows the page, so the cache of another page does not skip it."""
+    return f"FROM $REGISTRY/app:{release.image}\nCOPY site /site\nRUN {release.build_step}\n"
 
 
 def compose_file(app, release):
     image = app.built_image if app.is_built else f"${{REGISTRY}}/app:{release.image}"
-    environment = [f"NAME={app.name}", f"VERSION={release.variable}", *["CRASH=1"] * release.crashes]
+    origin = {"build": "."} if app.builds_from else {"image": image}
+    name = f"${{APP:-{app.name}}}" if app.builds_from == "git" else app.name  # A preview sets APP.
+    environment = [f"NAME={name}", f"VERSION={release.variable}", *["CRASH=1"] * release.crashes]
     labels = [
-        f"test.application={app.name}",
-        f"io.drover.lb.{app.name}.host={app.name}.test",
+        f"test.application={name}",
+        f"io.drover.lb.{app.name}.host={name}.test",
         # The observer's connections never end, so every update would wait for the whole timeout.
         "io.drover.drain-timeout=1s",
         *["io.drover.rebalance=true"] * app.is_movable,
+        *["io.drover.update.order=start-first"] * app.overlaps,
         *filter(None, [release.label]),
     ]
     # A short monitor period makes a deploy cheap, but a crash needs the default to be noticed reliably.
@@ -105,8 +119,7 @@ def compose_file(app, release):
         deploy["update_config"]["order"] = "start-first"
     if release.deadline:
         deploy["labels"] = [f"io.drover.update.deadline={release.deadline}"]
-    web = {"image": image, "init": True, "restart": "always", "environment": environment, "labels": labels,
-           "deploy": deploy}
+    web = {**origin, "init": True, "restart": "always", "environment": environment, "labels": labels, "deploy": deploy}
     project = {"services": {"web": web}}
 
     if app.port:
@@ -123,7 +136,7 @@ def compose_file(app, release):
         web.setdefault("volumes", []).append("./site:/site:ro")
     if release.has_step:
         project["services"]["migrate"] = {
-            "image": image, "command": "true", "restart": "no", "environment": [f"VERSION={release.variable}"],
+            **origin, "command": "true", "restart": "no", "environment": [f"VERSION={release.variable}"],
             "deploy": {"update_config": {"monitor": "1s"}},
         }
     return yaml.safe_dump(project, default_flow_style=None, sort_keys=False, width=110)

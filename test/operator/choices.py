@@ -17,6 +17,10 @@ def protected(tool=None):
     return installed(tool, lambda app: app.is_protected)
 
 
+def built_from(*sources):
+    return installed("stack", lambda app: app.builds_from in sources)
+
+
 def not_installed(model):
     return [name for name in APPLICATIONS if name not in model.tools]
 

@@ -2,14 +2,14 @@
 # The shell functions that actions use. The script that repeats a failure loads this file too.
 #
 # LAB names the lab, DROVERD the build, and DOCKERD the engine. PLUGINS is a directory of CLI plugins,
-# if the system's are not to be used. The observer and the registry are outside the cluster: they have the
-# address $OUTSIDE in the namespace of the lab's bridge.
+# if the system's are not to be used. BUILDS is set if stacks are built. The observer, the registry and the
+# Git server are outside the cluster: they have the address $OUTSIDE in the namespace of the lab's bridge.
 
 operator=$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")
 sockets=/run/drover-lab/$LAB
 subnet=10.99.$(($(cksum <<<"$LAB" | cut -d' ' -f1) % 250 + 1))
 export WORK=/var/lib/drover-lab/$LAB/operator OUTSIDE=$subnet.254
-export REGISTRY=$OUTSIDE:5000 DOCKER_CONFIG=$WORK/config DOCKER_BUILDKIT=0
+export REGISTRY=$OUTSIDE:5000 DOCKER_CONFIG=$WORK/config DOCKER_BUILDKIT=0 GIT_SERVER=https://$OUTSIDE:9443
 # The backup target is a small tmpfs, so that it can fill up. `lab down` cannot remove a mount point, so it is
 # beside the lab's directory.
 export TARGET_DIRECTORY=/var/lib/drover-lab/$LAB.target
@@ -27,6 +27,10 @@ outside() { nsenter --target "$(<"$sockets/bridge/holder.pid")" --net "$@"; }
 
 # Containers are rebalanced only by the action, so that the observer knows when a move is allowed.
 host_options=(--dockerd "$DOCKERD" --drover-arg --rebalance-interval=0)
+if [[ -n ${BUILDS:-} ]]; then
+  host_options+=(--drover-arg "--compose-program=$PLUGINS/docker-compose")
+  host_options+=(--drover-arg "--buildx-program=$PLUGINS/docker-buildx")
+fi
 
 # boot HOST [OPTION]...: starts what is missing of the host.
 boot() { lab add "$1" "${host_options[@]}" "${@:2}"; }
@@ -48,6 +52,24 @@ await_address() {
   done
 }
 
+# await_nodes: waits until every host sees three nodes that are ready, and a leader.
+await_nodes() {
+  local host nodes deadline=$((SECONDS + 60))
+  for host in 1 2 3; do
+    until nodes=$(on "$host" docker node ls --format '{{.Status}} {{.ManagerStatus}}') &&
+      [[ $(grep -cxE 'Ready (Leader|Reachable)' <<<"$nodes") == 3 && $nodes == *Leader* ]]; do
+      ((SECONDS < deadline)) || return 1
+      sleep 0.2
+    done
+  done
+}
+
+# reconfigure HOST [FLAG]...: restarts droverd with these flags beside the usual ones.
+reconfigure() {
+  local flags=("${@:2}")
+  stop_droverd "$1" TERM && boot "$1" "${flags[@]/#/--drover-arg=}" && await_nodes
+}
+
 # load_firewall HOST: admits only the documented ports. An earlier table goes, with droverd's exceptions in it.
 load_firewall() {
   lab exec "$1" nft 'table inet wall; delete table inet wall; table inet wall { chain input {
@@ -67,6 +89,48 @@ END
   outside curl -fs -o /dev/null --retry 60 --retry-delay 1 --retry-connrefused "http://$REGISTRY/v2/"
 }
 
+# The repositories are the applications' directories. The certificate is $WORK/ca.pem.
+start_git_server() {
+  # shellcheck disable=SC2016  # for the inner shell
+  outside sh -c 'echo $$ >"$WORK/git.pid"; exec "$0" "$WORK" "$OUTSIDE:9443"' "$operator/../git-server" \
+    </dev/null >"$WORK/git.log" 2>&1 &
+  local deadline=$((SECONDS + 60))
+  until grep -qsx ready "$WORK/git.log"; do
+    ((SECONDS < deadline)) || return 1
+    sleep 0.1
+  done
+}
+
+# repository APPLICATION ARGUMENT...: runs Git on that application's repository.
+repository() { git -C "$WORK/$1" --git-dir .git -c user.name=operator -c user.email=operator@example.com "${@:2}"; }
+
+# commit APPLICATION BRANCH: commits all of its files.
+commit() {
+  repository "$1" init --quiet --initial-branch main 2>/dev/null &&
+    repository "$1" symbolic-ref HEAD "refs/heads/$2" && repository "$1" add --all &&
+    repository "$1" commit --quiet --allow-empty --message change && repository "$1" symbolic-ref HEAD refs/heads/main
+}
+
+# commit_ballast APPLICATION: commits 1,025 files of 1 MiB. They share one object, and the next commit removes them.
+commit_ballast() {
+  local blob
+  blob=$(head -c 1M /dev/zero | repository "$1" hash-object -w --stdin) &&
+    seq --format "100644 $blob"$'\tballast/%g' 1025 | repository "$1" update-index --index-info &&
+    repository "$1" commit --quiet --message ballast
+}
+
+# begin COMMAND...: runs it in the background. `finish` waits for it, and has its output and its exit status.
+begin() {
+  rm -f "$WORK/begun.status"
+  { "$@" >"$WORK/begun.log" 2>&1; echo $? >"$WORK/begun.status"; } </dev/null >/dev/null 2>&1 &
+}
+
+finish() {
+  until [[ -s $WORK/begun.status ]]; do sleep 0.1; done
+  cat "$WORK/begun.log"
+  return "$(<"$WORK/begun.status")"
+}
+
 start_cluster() (
   set -e
   stop_cluster
@@ -81,6 +145,10 @@ start_cluster() (
   outside ip link set lan address 02:00:0a:63:00:fe
   outside ip address add "$OUTSIDE/24" dev lan
   start_registry
+  if [[ -n ${BUILDS:-} ]]; then
+    ln -s "$PLUGINS/docker-buildx" "$DOCKER_CONFIG/cli-plugins/"
+    start_git_server
+  fi
 
   on 1 docker swarm init --advertise-addr "$subnet.1" >/dev/null
   token=$(on 1 docker swarm join-token --quiet worker)
@@ -100,6 +168,7 @@ stop_cluster() {
   if pid=$(cat "$WORK/registry.pid" 2>/dev/null) && grep -qsF "$WORK/registry.yml" "/proc/$pid/cmdline"; then
     kill "$pid"
   fi
+  if pid=$(cat "$WORK/git.pid" 2>/dev/null) && grep -qszxF "$WORK" "/proc/$pid/cmdline"; then kill "$pid"; fi
   if mountpoint --quiet "$TARGET_DIRECTORY"; then umount --lazy "$TARGET_DIRECTORY"; fi
   [[ ! -d $TARGET_DIRECTORY ]] || rmdir "$TARGET_DIRECTORY"
   lab down

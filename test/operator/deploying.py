@@ -3,7 +3,7 @@
 import re
 from dataclasses import replace
 
-from applications import Data, compose_file
+from applications import Data, compose_file, dockerfile
 from verdicts import Skipped, Violation
 
 
@@ -17,22 +17,42 @@ def next_release(deployment, **changes):
     return replace(deployment.release, variable=deployment.release.variable + 1, **changes)
 
 
-def write_files(world, app, release):
+def next_source(deployment, **changes):
+    """Returns a release that differs only in what is built, and has a page that no earlier build has had."""
+    deployment.last_page = max(deployment.last_page, deployment.release.page) + 1
+    return replace(deployment.release, **{"page": deployment.last_page, "build_step": "true", **changes})
+
+
+def write_files(world, app, release, branch="main"):
     world.shell.run(f"mkdir -p {app.name} && cat >{app.name}/compose.yaml <<'END'\n{compose_file(app, release)}END")
-    if app.has_pages:
+    if app.has_pages or app.builds_from:
         world.shell.run(f"mkdir -p {app.name}/site && echo {release.page} >{app.name}/site/page")
+    if app.builds_from:
+        world.shell.run(f"cat >{app.name}/Dockerfile <<END\n{dockerfile(release)}END")
+    if app.builds_from == "git":
+        world.shell.run(f"commit {app.name} {branch}")
 
 
 def build(world, deployment, number, via):
     # The label makes the image unique. The engine's prune untags an image with two names, even one that is in use.
-    dockerfile = f"FROM $REGISTRY/app:1\\nENV IMAGE={number}\\nLABEL test.built={deployment.app.name}\\n"
-    world.shell.run(f'printf "{dockerfile}" | on {via} docker build --quiet --tag {deployment.app.built_image} -')
+    lines = f"FROM $REGISTRY/app:1\\nENV IMAGE={number}\\nLABEL test.built={deployment.app.name}\\n"
+    world.shell.run(f'printf "{lines}" | on {via} docker build --quiet --tag {deployment.app.built_image} -')
     deployment.build = number
 
 
 def deploy_command(name, tool, via, options=""):
     command = f"docker drover stack deploy {name}" if tool == "stack" else "docker compose up --detach"
     return f"(cd {name} && on {via} {command} {options}".rstrip() + ")"
+
+
+def command_for(deployment, via, options=""):
+    name = deployment.app.name
+    if deployment.app.builds_from == "git":
+        # Without polling, a commit is deployed only when an action asks for it.
+        link = f'deploy {name} --git "$GIT_SERVER/{name}#main" --ca ca.pem --poll off'
+        return f"on {via} docker drover stack {f'sync {name}' if deployment.history else link} {options}".rstrip()
+    command = deploy_command(name, deployment.tool, via, options)
+    return f"(export DOCKER_BUILDKIT=1; {command[1:]}" if deployment.app.builds_from else command
 
 
 def is_on_drained_host(world, deployment):
@@ -47,9 +67,10 @@ def deploy(world, deployment, release, via, may_fail=False, options=""):
     # A stack would wait ten minutes for a node.
     has_deadline = is_blocked and deployment.tool == "stack"
     write_files(world, deployment.app, replace(release, deadline="10s") if has_deadline else release)
-    command = deploy_command(deployment.app.name, deployment.tool, via, options)
-    apply(world, deployment, release, command, may_fail or is_blocked)
-    deployment.matches_files = not deployment.has_failed
+    result = apply(world, deployment, release, command_for(deployment, via, options), may_fail or is_blocked)
+    # Once a prune has taken the cache, or another node builds, the same files give another image.
+    deployment.matches_files = not deployment.has_failed and not deployment.app.builds_from
+    return result
 
 
 def apply(world, deployment, release, command, may_fail):
@@ -65,12 +86,14 @@ def apply(world, deployment, release, command, may_fail):
         if revision := re.search(r"Deployed revision (\d+)", result.out + result.err):
             deployment.history.append((int(revision[1]), release))
             deployment.has_failed_since_history = False
+    return result
 
 
 def deploy_broken(world, deployment, release, via, defect, options=""):
-    deploy(world, deployment, release, via, may_fail=True, options=options)
+    result = deploy(world, deployment, release, via, may_fail=True, options=options)
     if not deployment.has_failed:
         raise Violation("deploy", f"the deploy of {deployment.app.name} exited with 0, although {defect}")
+    return result
 
 
 def remove(world, deployment, via):

@@ -43,12 +43,26 @@ def check(world, via):
     check_losses(world)
 
     # The traffic of a disturbed application restarts, so that the next action is not blamed for this one.
-    world.observer.watch({key for key in world.observer.traffic if not is_excused(world, *key)})
-    world.named, world.rebooted = set(), None
+    world.observer.watch({key for key in world.observer.traffic
+                          if not is_excused(world, *key) and key[0] not in world.replaced})
+    world.named, world.replaced, world.rebooted = set(), set(), None
     if not world.lost and not world.drained:
         world.displaced = set()
     world.observer.watch({(name, entry) for name in world.deployments.keys() - world.down
                           for entry in world.entries(name)})
+
+
+def check_untouched(world, name):
+    """In the middle of an action: the application serves its release, and has lost nothing."""
+    expected = response_of(world.deployments[name].app, world.deployments[name].release)
+    for entry in world.entries(name):
+        try:
+            response = world.observer.write_row(name, entry, world.patience)
+        except ERRORS as error:
+            response = error
+        if response != expected:
+            raise Violation("version", f"{name} must still serve {expected!r}, but {entry} gives {response!r}")
+    check_losses(world)
 
 
 def settle(world, via):
@@ -130,7 +144,8 @@ def is_excused(world, name, entry):
 
 
 def check_losses(world):
-    losses = [each for each in world.observer.losses() if not is_excused(world, each.name, each.entry)]
+    losses = [each for each in world.observer.losses()
+              if not is_excused(world, each.name, each.entry) and not (each.was_open and each.name in world.replaced)]
     if losses:
         names = ", ".join(sorted({each.name for each in losses}))
         raise Violation("traffic", "\n".join([f"{names} lost {len(losses)} requests and connections",

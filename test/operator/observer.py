@@ -26,6 +26,7 @@ class Loss:
     entry: Entry
     what: str
     time: float
+    was_open: bool  # a long connection has ended
 
     def __str__(self):
         return f"{time.strftime('%T', time.localtime(self.time))} {self.name} through {self.entry}: {self.what}"
@@ -62,8 +63,8 @@ class Traffic:
             with contextlib.suppress(OSError):
                 sock.shutdown(socket.SHUT_RDWR)
 
-    def _lose(self, what):
-        self.losses.append(Loss(self.name, self.entry, what, time.time()))
+    def _lose(self, what, was_open=False):
+        self.losses.append(Loss(self.name, self.entry, what, time.time(), was_open))
 
     def _send_requests(self):
         # The entries of an application take turns, so that its requests are spread evenly.
@@ -84,7 +85,7 @@ class Traffic:
             except ERRORS as error:
                 cause = repr(error)
         kind = "quiet" if interval == QUIET_INTERVAL else "busy"
-        self._lose(f"a {kind} connection ended after {time.monotonic() - opened:.0f} s: {cause}")
+        self._lose(f"a {kind} connection ended after {time.monotonic() - opened:.0f} s: {cause}", was_open=True)
 
 
 class Observer:

@@ -7,6 +7,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 import invariants
+from applications import APPLICATIONS
 from shell import Shell
 from verdicts import Skipped, Violation
 from world import HOSTS, World
@@ -25,7 +26,8 @@ class Outcome:
 
 def run(title, steps, lab, patience, results):
     """Prints each step. After a violation, prints a script, and saves it with the logs in the directory `results`."""
-    shell = Shell(lab, timeout=max(180, 4 * patience))
+    builds = any(APPLICATIONS[each.arguments["app"]].builds_from for each in steps if "app" in each.arguments)
+    shell = Shell(lab, timeout=max(180, 4 * patience), builds=builds)
     outcome, world = Outcome(), None
     try:
         world = World(shell, lab, patience)

@@ -27,13 +27,15 @@ class Result:
 class Shell:
     """Each command runs in a new bash, in $WORK, with the functions of cluster.sh."""
 
-    def __init__(self, lab, timeout):
+    def __init__(self, lab, timeout, builds):
+        """`builds` gives the lab what builds in stacks need."""
         self.timeout = timeout
         self.variables = {
             "LAB": lab,
             "DROVERD": str(BINARY),
             "DOCKERD": (toolchain.lab_options() or [toolchain.LEGACY_DOCKERD])[-1],
             "PLUGINS": toolchain.TOOLS / "cli-plugins" if toolchain.IS_CURRENT else "",
+            "BUILDS": "yes" if builds and toolchain.IS_CURRENT else "",
             "PATH": toolchain.CLIENT_PATH,
         }
         self.lines = []

@@ -39,6 +39,7 @@ class Deployment:
     release: Release  # the one that must be served
     history: list = field(default_factory=list)  # the revision and release of each successful stack deploy
     build: str | None = None  # the number of the build that has the tag, if the image is built
+    last_page: int = 1  # the highest page that a build was given, whether or not it was deployed
     has_failed_since_history: bool = False  # the stack may have later revisions than the history
     has_failed: bool = False  # the last deploy failed
     matches_files: bool = False  # a deploy of `release` would change nothing
@@ -58,8 +59,9 @@ class World:
         self.dead_routes = set()  # routes that lead to no server
         self.unhealthy = set()  # plain containers whose health check fails
         self.down = set()  # displaced applications that did not respond after the last action
-        # These two are reset after every action.
+        # These three are reset after every action.
         self.named = set()  # applications that may lose requests and connections
+        self.replaced = set()  # applications that may lose connections, but no request
         self.rebooted = None
 
         shell.run("start_cluster")

@@ -5,6 +5,7 @@ from dataclasses import replace
 from applications import APPLICATIONS, TARGET, Data, Release
 from choices import active_host, host_of_whole_cluster, installed, live_host, not_installed
 from deploying import apply, deploy, deployment_of, is_on_drained_host, next_release, remove
+from harness import toolchain
 from planning import action
 from verdicts import Skipped
 from world import HOSTS, Deployment
@@ -13,6 +14,8 @@ from world import HOSTS, Deployment
 @action(weight=12, app=not_installed, via=active_host,
         effect=lambda model, app, via: model.tools.update({app: APPLICATIONS[app].tool}))
 def install(world, app, via):
+    if (APPLICATIONS[app].builds_from or APPLICATIONS[app].overlaps) and not toolchain.IS_CURRENT:
+        raise Skipped(f"{app} needs the current Compose and Buildx")
     deployment = world.deployments[app] = Deployment(APPLICATIONS[app], APPLICATIONS[app].tool, Release())
     if deployment.app.data is Data.ABSOLUTE:
         for host in HOSTS:
