@@ -300,8 +300,8 @@
 # Default: the system's Docker CLI plugin.
 #compose_program: ""
 
-# Buildx 0.12 or later, which builds the images of stacks from Git. Takes a path. Default: the
-# system's Docker CLI plugin.
+# Buildx 0.19 or later, which builds the images of stacks from Git. Takes a path. Default: the one
+# in drover's package, or else the system's Docker CLI plugin.
 #buildx_program: ""
 
 # How long a build of a stack from Git may run on this node. Takes a duration from 1s to 24h, such

@@ -299,7 +299,7 @@ prepare_host() {
   case " $* " in *" haproxy "*) systemctl -q disable --now haproxy 2>/dev/null || say "warning: cannot disable haproxy.service" ;; esac
 }
 
-# provide_plugin NAME VERSIONS WARNING: VERSIONS is a pattern for those of apt's versions that are recent enough.
+# provide_plugin NAME VERSIONS SUITE WARNING: VERSIONS is a pattern for those of apt's versions that are recent enough.
 provide_plugin() {
   [ -z "$no_docker" ] && ! docker "$1" version >/dev/null 2>&1 || return 0
   has_changed=1
@@ -307,12 +307,12 @@ provide_plugin() {
   for each in /usr/libexec/drover /usr/local/libexec/drover; do
     [ ! -x "$each/docker-$1" ] || { ln -sf "$each/docker-$1" "$plugins/docker-$1" && return; }
   done
-  install_plugin "docker-$1" "$2" >"$work/log" 2>&1 || say "warning: $3"
+  install_plugin "docker-$1" "$2" "$3" >"$work/log" 2>&1 || say "warning: $4"
 }
 
 provide_plugins() {
-  provide_plugin compose '[2-9]' "cannot install Compose 2; only docker drover stack and app need it"
-  provide_plugin buildx '[0-9]' "cannot install Buildx; only builds need it"
+  provide_plugin compose '[2-9]' trixie "cannot install Compose 2; only docker drover stack and app need it"
+  provide_plugin buildx '(0\.[2-9][0-9]|[1-9])' forky "cannot install Buildx; only builds need it"
 }
 
 url_of_deb() { echo "$(sed -n 's/^VERSION_CODENAME=//p' /etc/os-release)/drover_$version-1$suffix"; }
@@ -339,15 +339,16 @@ read_deb() {
   quietly "the package does not fit this release of the distribution" apt_get --simulate --allow-downgrades install "$file"
 }
 
-# Such a package has neither Compose nor Buildx. Debian 12 has only Compose 1, so the programs come from Debian 13.
+# Such a package has neither Compose nor Buildx. If apt's is too old, the program comes from a later Debian.
 install_plugin() {
-  plugin=$1
+  plugin=$1 suite=$3
   update_lists
   ! apt-cache policy "$plugin" | grep -qE "Candidate: $2" || { add_deb "$plugin"; return; }
   # shellcheck disable=SC2016  # for apt
   mirror=$(apt-get indextargets --format '$(REPO_URI)' 'Created-By: Packages' 'Origin: Debian' | grep -v security | head -n 1)
+  rm -rf "$work/apt"
   mkdir -p "$work/apt/lists/partial" && : >"$work/apt/status"
-  echo "deb [signed-by=/usr/share/keyrings/debian-archive-keyring.gpg] $mirror trixie main" >"$work/apt/list"
+  echo "deb [signed-by=/usr/share/keyrings/debian-archive-keyring.gpg] $mirror $suite main" >"$work/apt/list"
   set -- -o Dir::Etc::SourceList="$work/apt/list" -o Dir::Etc::SourceParts=- -o Dir::State="$work/apt" \
     -o Dir::State::Status="$work/apt/status" -o Dir::Cache="$work/apt" -o Acquire::Languages=none
   (cd "$work/apt" && apt_get "$@" update && apt_get "$@" download "$plugin" && dpkg -x "./$plugin"_*.deb .) &&

@@ -265,10 +265,12 @@ void ProjectSearch::scanService(const Document& document, const base::YamlNode& 
   for (const char* key : {"env_file", "label_file"}) {
     for (const base::YamlNode& each : asYamlList(service[key])) scanEnvFile(document, each);
   }
-  for (const base::YamlNode& each : service["environment"].items) {
-    if (!each.key.empty() && each.text.empty()) variables_.insert(each.key);
-    if (each.key.empty() && each.text.find('=') == each.text.npos)
-      variables_.insert(expand(document, each));
+  for (const base::YamlNode* list : {&service["environment"], &service["build"]["args"]}) {
+    for (const base::YamlNode& each : list->items) {
+      if (!each.key.empty() && each.text.empty()) variables_.insert(each.key);
+      if (each.key.empty() && each.text.find('=') == each.text.npos)
+        variables_.insert(expand(document, each));
+    }
   }
   for (const base::YamlNode& each : service["volumes"].items) {
     std::string source = expand(document, shortOrMember(each, "source"));

@@ -32,7 +32,9 @@ std::string tagOverrides(std::span<const api::PlannedBuild> builds, api::TextMap
   for (const api::PlannedBuild& each : builds) {
     if (!docker::isBuiltImage(each.repository) || each.service.starts_with('-'))
       throw std::runtime_error("the server has planned an invalid build");
-    const std::string& name = tags[each.service] = each.repository + ":" + tag;
+    // Services such as a_b and a-b share a repository.
+    const std::string name = each.repository + ":" + tag + "-" + std::to_string(tags.size());
+    tags[each.service] = name;
     json.object(each.service);
     if (each.hasImage) {
       json.object("build").members("tags", Words{name}).endObject();

@@ -35,7 +35,8 @@ def nothing_left(cluster):
 def build_on(cluster):
     def label(builder):
         for node in cluster:
-            cluster[0].docker("node", "update", f"--label-add=io.drover.builder={str(node is builder).lower()}", node.name)
+            value = "true" if node is builder else "false"
+            cluster[0].docker("node", "update", f"--label-add=io.drover.builder={value}", node.name)
 
     yield label
     label(None)
@@ -102,12 +103,32 @@ def test_a_commit_is_built_on_any_engine(cluster, git, build_on, number):
     assert running(node) == first and builds(node)[0]["State"] == "failed"
 
 
+def test_a_build_argument_keeps_the_value_of_an_earlier_deploy(one, tmp_path):
+    write(tmp_path, project(1, "ARG URL=default\nRUN echo $URL >/url", "{context: app, args: [URL]}"))
+    deploy(one, "shop", "--set=URL=given", cwd=tmp_path)
+    deploy(one, "shop", cwd=tmp_path)
+    assert run_in(one, "shop_app", "cat /url") == "given" and stack(one, "shop")["Revision"] == 1
+
+
+def test_a_dockerfile_starts_from_the_image_of_another_service(one, git, build_on):
+    build_on(one)
+    for version in ("base1", "base2"):
+        git.commit("based", {
+            "compose.yaml": f"""services:
+  base: {{build: base, image: own/base, deploy: {{replicas: 0}}}}
+  app: {{build: app, init: true, command: sleep 1d, deploy: {QUICK}}}""",
+            "base/Dockerfile": f"FROM busybox\nRUN echo {version} >/version", "app/Dockerfile": "FROM own/base"})
+        assert "privileges" not in deploy(one, "shop", "--build", *from_git(git, "based"))[1]
+        assert run_in(one, "shop_app", "cat /version") == version
+
+
 def test_a_build_secret_reaches_no_log_layer_or_plan(cluster, git):
     one = cluster[0]
     one.docker("secret", "create", "token", "-", input=SECRET.encode())
-    git.commit("secret", project(1, "RUN --mount=type=secret,id=token cat /run/secrets/token; wc -c </run/secrets/token >/size",
-                                 "{context: app, secrets: [token]}", "secrets: {token: {external: true}}"))
-    shown = [*deploy(one, "shop", *from_git(git, "secret"), "--dry-run"), *deploy(one, "shop", *from_git(git, "secret"))]
+    step = "RUN --mount=type=secret,id=token cat /run/secrets/token; wc -c </run/secrets/token >/size"
+    git.commit("secret", project(1, step, "{context: app, secrets: [token]}", "secrets: {token: {external: true}}"))
+    shown = [*deploy(one, "shop", *from_git(git, "secret"), "--dry-run")]
+    shown += deploy(one, "shop", *from_git(git, "secret"))
     assert run_in(one, "shop_app", "cat /size") == str(len(SECRET))
     shown += [*plugin.run(one, "stack", "builds", "shop", "--follow"), *(each.log() for each in cluster)]
     assert all(SECRET not in each for each in shown)

@@ -42,7 +42,8 @@ def git(lab, cluster, tmp_path):
 
 def site(text, volume="{}"):
     return {"compose.yaml": SITE.replace("VOLUME", volume), "index.html": text,
-            "Dockerfile": "FROM busybox\nCOPY index.html /site/\n"}
+            "Dockerfile": "FROM busybox\nCOPY index.html /site/\n"
+                          f"RUN --mount=type=cache,target=/cache touch /cache/{text}; ls /cache >/cached\n"}
 
 
 def await_preview(node, state):
@@ -62,7 +63,7 @@ def test_a_preview_follows_its_branch_and_goes_with_it(cluster, git):
     host, name = preview["Name"] + ".example", preview["Stack"]
     wait_until(lambda: answering(two, host) == "blue", 30, what="the preview's host name")
     assert answering(two, "shop.example") == "production"
-    assert run_in(two, name + "_app", "ls /data; echo $PASSWORD") == "none"
+    assert run_in(two, name + "_app", "ls /data; echo $PASSWORD $(cat /cached)") == "none blue"
 
     git.commit("shop", site("bluer"))
     wait_until(lambda: answering(two, host) == "bluer", 90, what="the next commit")
@@ -81,4 +82,8 @@ def test_a_preview_cannot_take_the_data_or_the_host_name_of_production(one, git)
     for volume in ("{name: shop_data}", "{name: shop_data, external: true}"):
         git.commit("shop", site("greedy", volume))
         assert "shop_data" in plugin.error(one, "stack", "preview", "add", "shop", "--ref=greedy", timeout=180)
+    git.commit("shop", site("greedy") | {"compose.yaml": SITE.replace("VOLUME", "{}").replace("HOST:-", "NO:-x")})
+    assert "must contain" in plugin.error(one, "stack", "preview", "add", "shop", "--ref=greedy", timeout=180)
+    git.commit("shop", site("greedy") | {"Dockerfile": "# syntax=own/frontend\nFROM busybox"})
+    assert "no other syntax" in plugin.error(one, "stack", "preview", "add", "shop", "--ref=greedy", timeout=180)
     assert answering(one, "shop.example") == "production"

@@ -6,7 +6,6 @@
 #include "base/base64.h"
 #include "base/digest.h"
 #include "docker/built_image.h"
-#include "docker/dockerfile_scanner.h"
 #include "docker/registry_auth.h"
 #include "labels/text.h"
 #include "workloads/apps/model/mapping.h"
@@ -81,26 +80,27 @@ base::Task<std::string> BuildPlanner::readSecret(const DeployRequest& request,
 }
 
 // An engine finds a base image only in its own store or in a registry.
-base::Task<std::vector<std::string>> BuildPlanner::findBaseImages(GitCommit& commit,
-                                                                  const BakeFile& file) {
+std::vector<std::string> BuildPlanner::imagesOfCluster(const BakeFile& file) const {
   std::set<std::string> names(file.images.begin(), file.images.end());
-  for (const BakeFile::Target& target : file.targets) {
-    std::string text = target.inlineDockerfile;
-    if (!target.dockerfile.empty()) {
-      const auto entry = commit.entries().find(target.dockerfile);
-      if (entry == commit.entries().end() || entry->second.size > maxDockerfileBytes)
-        throw base::ApiError(400, "service " + target.service + ": the repository has no file " +
-                                      target.dockerfile + " of at most 1 MiB");
-      std::vector<std::string> paths{target.dockerfile};
-      const docker::Files read = co_await commit.read(std::move(paths));
-      text = read.at(target.dockerfile);
-    }
-    docker::DockerfileScanner scanner({target.arguments.begin(), target.arguments.end()});
-    for (std::string& each : scanner.scan("\n" + text + "\n")) names.insert(std::move(each));
-  }
   std::erase_if(names,
                 [this](const std::string& each) { return !site_.context.locator.isTag(each); });
-  co_return std::vector<std::string>(names.begin(), names.end());
+  return {names.begin(), names.end()};
+}
+
+base::Task<std::map<std::string, std::string>> BuildPlanner::readDockerfiles(GitCommit& commit,
+                                                                             const BakeFile& file) {
+  std::vector<std::string> paths;
+  for (const BakeFile::Target& target : file.targets) {
+    if (target.dockerfile.empty() || std::ranges::count(paths, target.dockerfile) > 0) continue;
+    const auto entry = commit.entries().find(target.dockerfile);
+    if (entry == commit.entries().end() || entry->second.size > maxDockerfileBytes)
+      throw base::ApiError(400, "service " + target.service + ": the repository has no file " +
+                                    target.dockerfile + " of at most 1 MiB");
+    paths.push_back(target.dockerfile);
+  }
+  docker::Files read;
+  if (!paths.empty()) read = co_await commit.read(std::move(paths));
+  co_return std::map<std::string, std::string>(read.begin(), read.end());
 }
 
 base::Task<BuiltImageMap> BuildPlanner::buildCommit(const DeployRequest& request,
@@ -120,14 +120,19 @@ base::Task<BuiltImageMap> BuildPlanner::buildCommit(const DeployRequest& request
     GitCommit fetched = co_await git_.fetch(job.remote, job.commit);
     draft.commit = std::make_unique<GitCommit>(std::move(fetched));
   }
-  const BakeFile file = bakeFileOf(
-      project.builds, {request.stack, docker::directoryOf(project.files.composeFiles.front()),
-                       std::string(docker::temporaryTagPrefix) + catalog::randomId(),
-                       [&draft](const std::string& path) { return draft.commit->resolve(path); },
-                       !project.isPreview, !project.isPreview && !request.isRestricted});
-  std::ranges::copy(file.warnings, std::back_inserter(draft.plan.warnings));
+  BakeOptions options{request.stack,
+                      docker::directoryOf(project.files.composeFiles.front()),
+                      std::string(docker::temporaryTagPrefix) + catalog::randomId(),
+                      [&draft](const std::string& path) { return draft.commit->resolve(path); },
+                      project.isPreview,
+                      request.isRestricted};
+  // The first pass finds the Dockerfiles.
+  BakeFile file = bakeFileOf(project.builds, options);
   contextFiles(*draft.commit, file.paths);
-  job.baseImages = co_await findBaseImages(*draft.commit, file);
+  options.dockerfiles = co_await readDockerfiles(*draft.commit, file);
+  file = bakeFileOf(project.builds, options);
+  std::ranges::copy(file.warnings, std::back_inserter(draft.plan.warnings));
+  job.baseImages = imagesOfCluster(file);
   for (const std::string& key : file.secrets) {
     const std::string secret = co_await readSecret(request, project, key);
     job.secrets.push_back(base::toBase64(secret));
@@ -177,7 +182,7 @@ base::Task<> BuildPlanner::provide(const DeployRequest& request, const Project& 
       draft.plan.builds.push_back(
           {each.service,
            docker::imageRepository(docker::builtImageName(request.stack, each.service, "tag")),
-           each.hasImage});
+           !each.image.empty()});
     if (!isNew && !isOnlyPlanned && !isUnchanged(each))
       throw base::ApiError(
           400, "service " + each.service +

@@ -34,7 +34,9 @@ class BuildPlanner {
                                         Draft& draft);
   base::Task<std::string> readSecret(const DeployRequest& request, const Project& project,
                                      std::string key);
-  base::Task<std::vector<std::string>> findBaseImages(GitCommit& commit, const BakeFile& file);
+  static base::Task<std::map<std::string, std::string>> readDockerfiles(GitCommit& commit,
+                                                                        const BakeFile& file);
+  std::vector<std::string> imagesOfCluster(const BakeFile& file) const;
 
   Site site_;
   const Stacks& stacks_;

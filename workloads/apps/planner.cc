@@ -315,7 +315,17 @@ base::Task<bool> Planner::updateImage(std::string name, std::string image) {
   const auto hasFailedWithIt = [&request](const Revision& each) {
     return each.state == Revision::State::failed && each.message == request.message;
   };
-  if (std::ranges::any_of(stack->revisions, hasFailedWithIt)) co_return true;
+  const auto hasImage = [&](const Revision& each) {
+    const auto specs = stacks_.content(each).specs.services;
+    return specs.contains(name) &&
+           plainText(JsonEdit(specs.at(name))["TaskTemplate.ContainerSpec.Image"]) == image;
+  };
+  const auto undoesIt = [&hasImage](const Revision& before, const Revision& after) {
+    return after.rollbackTo != 0 && hasImage(before) && !hasImage(after);
+  };
+  if (std::ranges::any_of(stack->revisions, hasFailedWithIt) ||
+      std::ranges::adjacent_find(stack->revisions, undoesIt) != stack->revisions.end())
+    co_return true;
   const Revision current = stack->current();
   // A new revision would also apply the changes of one that has not succeeded.
   if (current.isUnderWay() ||

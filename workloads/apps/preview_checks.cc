@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/text.h"
 #include "workloads/apps/model/json_edit.h"
 #include "workloads/apps/model/preview.h"
 #include "workloads/apps/model/preview_specs.h"
@@ -34,7 +35,18 @@ std::set<std::string> hostsOfOthers(const Site& site, const std::string& stack) 
   return hosts;
 }
 
-void requireOwnRoutes(const Site& site, const std::string& stack, const StackSpecs& specs) {
+// Any other host might be one that production serves with a wildcard or without a host rule.
+bool isHostForPreviews(const std::string& host, const Draft& draft) {
+  const std::string& stack = draft.stack.name;
+  return host.find(stack.substr(stack.rfind('-') + 1)) != host.npos ||
+         std::ranges::any_of(draft.content.source.variables, [&host](const auto& each) {
+           return base::lowered(each.second) == host;
+         });
+}
+
+void requireOwnRoutes(const Site& site, const Draft& draft) {
+  const std::string& stack = draft.stack.name;
+  const StackSpecs& specs = draft.content.specs;
   const std::set<std::string> taken = hostsOfOthers(site, stack);
   for (const auto& [name, spec] : specs.services) {
     const labels::Routes routes = routesOfSpec(spec);
@@ -50,6 +62,10 @@ void requireOwnRoutes(const Site& site, const std::string& stack, const StackSpe
           throw base::ApiError(
               400, (subject + ": another application has the host ").append(host) +
                        "; take the host from a variable, and give previews their own with --set");
+        if (!isHostForPreviews(host, draft))
+          throw base::ApiError(400,
+                               (subject + ": the host ").append(host) +
+                                   " must contain the preview's {name}, or be a value of --set");
       }
     }
   }
@@ -82,7 +98,7 @@ void confinePreview(const Site& site, const StackAccess& access, Draft& draft) {
         !each.name.starts_with(stack + "/"))
       refuseInPreview("stack " + stack, "refer to " + each.name + " in " + each.field);
   }
-  requireOwnRoutes(site, stack, draft.content.specs);
+  requireOwnRoutes(site, draft);
 }
 
 }  // namespace apps

@@ -24,11 +24,12 @@ struct StackSettings {
                                    "stack deploy`.",
                            .empty = "the system's Docker CLI plugin"},
           &StackSettings::composeProgram);
-    visit(base::SettingKey{.name = "buildx_program",
-                           .help =
-                               "Buildx 0.12 or later, which builds the images of stacks from Git.",
-                           .empty = "the system's Docker CLI plugin"},
-          &StackSettings::buildxProgram);
+    visit(
+        base::SettingKey{
+            .name = "buildx_program",
+            .help = "Buildx 0.19 or later, which builds the images of stacks from Git.",
+            .empty = "the one in drover's package, or else the system's Docker CLI plugin"},
+        &StackSettings::buildxProgram);
     visit(base::SettingKey{.name = "build_timeout",
                            .help = "How long a build of a stack from Git may run on this node.",
                            .min = 1'000,

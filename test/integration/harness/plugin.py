@@ -10,7 +10,7 @@ from harness.droverd import PLUGIN
 
 
 def with_plugin(endpoint):
-    """Returns the endpoint with a DOCKER_CONFIG that has the plugin, and Compose and Buildx where they are available."""
+    """Returns the endpoint with a DOCKER_CONFIG that has the plugin, and Compose and Buildx if available."""
     directory = endpoint.config_dir.with_name("plugin-config")
     plugins = directory / "cli-plugins"
     if not plugins.exists():

@@ -12,13 +12,13 @@ namespace {
 
 // Returns the target of a member's build, or the refusal. The Compose file is in app/, and app/link
 // leads out of the repository.
-std::string bakeTarget(const std::string& members) {
+std::string bakeTarget(const std::string& members, bool isPreview = false) {
   const auto resolve = [](const std::string& path) {
     return path.starts_with("app/link") ? std::nullopt : std::optional(path);
   };
   try {
     const apps::BakeFile file =
-        apps::bakeFileOf({{"web", "{" + members + "}"}}, {"shop", "app", "t", resolve});
+        apps::bakeFileOf({{"web", "{" + members + "}"}}, {"shop", "app", "t", resolve, isPreview});
     return apps::jsonText(apps::JsonEdit(file.json)["target.web"]);
   } catch (const base::ApiError& error) {
     return std::to_string(error.status()) + " " + error.what();
@@ -57,7 +57,7 @@ Test(project_builds, a_built_image_runs_only_on_its_platform) {
 
 Test(bake_file, keys_are_mapped_and_text_is_no_template) {
   const char* cases[][2] = {
-      {"", R"("tags":["drover.invalid/shop/web:t"])"},
+      {"", R"("tags":["drover.invalid/shop/web:t-0"])"},
       {R"("context":".")", R"("context":"source/app","dockerfile":"../app/Dockerfile")"},
       {R"("context":"..","dockerfile":"ci/D")", R"("context":"source/","dockerfile":"ci/D")"},
       {R"("additional_contexts":{"l":"../lib"})", R"("contexts":{"l":"source/lib"})"},
@@ -79,8 +79,21 @@ Test(bake_file, a_build_reads_nothing_outside_of_the_repository) {
         R"("additional_contexts":{"a":"oci-layout:///x"})",
         R"("additional_contexts":{"a":"service:db"})", R"("cache_from":["type=local,src=/x"])",
         R"("secrets":[{"source":"s","target":"a,src=/x"}])", R"("ssh":["default"])",
-        R"("privileged":true)", R"("network":"host")", R"("unknown":"x")"})
+        R"("privileged":true)", R"("unknown":"x")"})
     cr_expect(bakeTarget(build).starts_with("400 service web: build"), "%s", build);
+}
+
+Test(bake_file, a_preview_has_its_own_cache_mounts) {
+  for (const char* build : {R"("args":{"BUILDKIT_CACHE_MOUNT_NS":""})",
+                            R"("dockerfile_inline":"# syntax=docker/dockerfile:1\nFROM a")"})
+    cr_expect(test::holds(bakeTarget(build, true), R"("BUILDKIT_CACHE_MOUNT_NS":"shop")"), "%s",
+              build);
+  for (const char* build :
+       {R"("network":"host")", R"("args":{"BUILDKIT_SYNTAX":"x"})",
+        R"("dockerfile_inline":"#SYNTAX = x")", R"("dockerfile_inline":"// syntax=x")",
+        R"("dockerfile_inline":"{\"syntax\":\"x\"}")",
+        R"("dockerfile_inline":"# syntax=docker/dockerfile-x")"})
+    cr_expect(bakeTarget(build, true).starts_with("400 service web: build"), "%s", build);
 }
 
 Test(build_output, a_secret_is_hidden_wherever_the_writes_split_it) {

@@ -5,6 +5,8 @@
 #include <algorithm>
 
 #include "docker/built_image.h"
+#include "docker/dockerfile_scanner.h"
+#include "docker/image_reference.h"
 #include "workloads/apps/model/mapping_parts.h"
 
 namespace apps {
@@ -25,7 +27,8 @@ class TargetMapper {
         build_(definition_.json(), "service " + all[index].service + ": build"),
         target_{all[index].service,
                 nameOf(index),
-                docker::builtImageName(options.stack, all[index].service, options.tag),
+                docker::builtImageName(options.stack, all[index].service,
+                                       options.tag + "-" + std::to_string(index)),
                 "",
                 "",
                 {}} {}
@@ -35,6 +38,8 @@ class TargetMapper {
     mapOtherContexts();
     mapSecrets();
     mapOptions();
+    mapBaseImages();
+    if (options_.isPreview) requireStandardFrontend();
     for (const char* key : {"ssh", "privileged", "entitlements"}) {
       if (const Json& value = build_.take(key); !value.IsNull() && !value.IsFalse())
         build_.refuse(std::string(key) +
@@ -72,7 +77,8 @@ class TargetMapper {
   }
 
   std::string remote(const std::string& url) const {
-    if (!options_.allowsRemoteContexts) build_.refuse("only an admin's stack can build from a URL");
+    if (options_.isPreview || options_.isRestricted)
+      build_.refuse("only an admin's stack can build from a URL");
     return url;
   }
 
@@ -120,6 +126,48 @@ class TargetMapper {
     }
   }
 
+  std::string dockerfileText() const {
+    const auto found = options_.dockerfiles.find(target_.dockerfile);
+    return found == options_.dockerfiles.end() ? target_.inlineDockerfile : found->second;
+  }
+
+  // A Dockerfile may start from another service's image, which must be that of this commit.
+  void mapBaseImages() {
+    const std::string text = "\n" + dockerfileText() + "\n";
+    docker::DockerfileScanner scanner({target_.arguments.begin(), target_.arguments.end()});
+    for (const std::string& image : scanner.scan(text)) {
+      const std::string listed = docker::listedImageName(image);
+      const auto other = std::ranges::find_if(all_, [&](const ServiceBuild& each) {
+        const std::string name =
+            each.image.empty() ? options_.stack + "-" + each.service : each.image;
+        return each.service != target_.service && docker::listedImageName(name) == listed;
+      });
+      if (other == all_.end()) {
+        file_.images.push_back(image);
+        continue;
+      }
+      // BuildKit looks for a context by the short name, and prefers it to a stage.
+      std::string key = listed;
+      RE2::Replace(&key, ":latest$", "");
+      if (RE2::PartialMatch(text, R"((?i)\sas\s+)" + RE2::QuoteMeta(key) + R"(\s)") ||
+          base::member(json_["contexts"], key.c_str()))
+        continue;
+      json_.setMember("contexts", key,
+                      textValue("target:" + nameOf(static_cast<size_t>(other - all_.begin()))));
+    }
+  }
+
+  // Another frontend would choose its cache mounts itself.
+  void requireStandardFrontend() const {
+    std::string text = dockerfileText();
+    RE2::GlobalReplace(&text, R"(#[ \t]*syntax[ \t]*=[ \t]*(docker\.io/)?docker/dockerfile[:@\s])",
+                       "");
+    if (target_.arguments.contains("BUILDKIT_SYNTAX") ||
+        RE2::PartialMatch(text,
+                          RE2(R"((?i)(#|//)[^\w\n]*syntax\W*=|^\W*(#!.*\n\s*)?\{)", RE2::Latin1)))
+      build_.refuse("a preview can use no other syntax than docker/dockerfile");
+  }
+
   void mapSecrets() {
     for (const Json& each : base::elements(build_.take("secrets"))) {
       const std::string key(base::text(each, "source"));
@@ -137,6 +185,8 @@ class TargetMapper {
     for (const auto& [name, value] : membersOf(build_.take("args"))) {
       if (!value->IsNull()) target_.arguments[name] = plainText(*value);
     }
+    // All builds of an engine would share their cache mounts, which may have production's secrets.
+    if (options_.isPreview) target_.arguments["BUILDKIT_CACHE_MOUNT_NS"] = options_.stack;
     json_.setLabels("args", target_.arguments)
         .setLabels("labels", textMembers(build_.take("labels")));
     for (const auto& [key, member] :
@@ -146,8 +196,7 @@ class TargetMapper {
     json_.setFlag("no-cache", build_.take("no_cache").IsTrue())
         .setFlag("pull", build_.take("pull").IsTrue());
     if (build_.text("network") == "host") {
-      if (!options_.allowsHostNetwork)
-        build_.refuse("a preview cannot build on the host's network");
+      if (options_.isPreview) build_.refuse("a preview cannot build on the host's network");
       file_.usesHostNetwork = true;
     }
     if (const auto platforms = base::elements(build_.take("platforms")); platforms.size() == 1) {

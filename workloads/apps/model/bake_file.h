@@ -20,7 +20,8 @@ struct BakeOptions {
   std::string tag;        // of the results
   // Returns a path of the repository without its links, or nothing if they lead out of it.
   std::function<std::optional<std::string>(const std::string& path)> resolve;
-  bool allowsHostNetwork = false, allowsRemoteContexts = false;
+  bool isPreview = true, isRestricted = true;
+  std::map<std::string, std::string> dockerfiles = {};  // their texts by path, if they are known
 };
 
 struct BakeFile {
@@ -34,7 +35,7 @@ struct BakeFile {
   std::vector<Target> targets;
   std::vector<std::string> paths;    // of the repository, which the builds read
   std::vector<std::string> secrets;  // the keys of the project's secrets, by N
-  std::vector<std::string> images;   // that are named as contexts
+  std::vector<std::string> images;   // that the builds may start from
   std::vector<std::string> warnings;
   bool usesHostNetwork = false;
 };

@@ -44,7 +44,7 @@ ProjectBuilds takeBuilds(const std::string& stack, const std::string& json, bool
     if (const std::string platform(base::text(*service, "platform")); !platform.empty())
       definition.setTexts("platforms", {platform});
     if (!image.empty()) byImage.emplace(docker::listedImageName(image), builds.services.size());
-    builds.services.push_back({key, definition.text(), !image.empty(), {key}});
+    builds.services.push_back({key, definition.text(), image, {key}});
   }
   if (builds.services.empty()) return {{}, json};
 

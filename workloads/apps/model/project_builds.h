@@ -13,7 +13,7 @@ namespace apps {
 struct ServiceBuild {
   std::string service;     // its key
   std::string definition;  // the JSON of its `build`, with `platforms` if the service has one
-  bool hasImage = false;
+  std::string image = {};  // the name that the file gives it, if any
   std::vector<std::string> users = {};  // the keys of the services that run the image
 };
 

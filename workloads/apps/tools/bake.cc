@@ -1,6 +1,7 @@
 #include "workloads/apps/tools/bake.h"
 
 #include <fcntl.h>
+#include <re2/re2.h>
 #include <unistd.h>
 
 #include <fstream>
@@ -10,6 +11,7 @@
 #include "base/acceptor.h"
 #include "base/api_error.h"
 #include "base/base64.h"
+#include "base/carried_program.h"
 #include "base/duration.h"
 #include "base/poll.h"
 #include "base/sandbox.h"
@@ -63,11 +65,11 @@ base::SandboxedCommand bakeCommand(const base::SandboxDirectory& home, const Bui
                                    const BakeRun& run) {
   base::SandboxedCommand command{
       .words = {run.program, "bake", "--file=bake.json", "--progress=plain",
-                "--metadata-file=metadata.json"},
+                "--metadata-file=metadata.json", "--allow=fs.read=" + run.checkout},
       .environment = {"HOME=" + home.path(), "TMPDIR=" + home.path(),
                       "DOCKER_CONFIG=" + home.path(),
                       "DOCKER_HOST=unix://" + home.path() + "/docker.sock", "BUILDX_GIT_INFO=false",
-                      "BUILDX_NO_DEFAULT_ATTESTATIONS=1", "BUILDX_BAKE_ENTITLEMENTS_FS=0"},
+                      "BUILDX_NO_DEFAULT_ATTESTATIONS=1"},
       // Buildx, and not the engine, asks a registry for its token.
       .readable = {run.checkout, "/etc/resolv.conf", "/etc/hosts", "/etc/nsswitch.conf",
                    "/etc/ssl/certs", "/etc/pki", "/usr/share/ca-certificates",
@@ -87,6 +89,9 @@ base::SandboxedCommand bakeCommand(const base::SandboxDirectory& home, const Bui
 }  // namespace
 
 std::string findBuildx(std::string configured) {
+  // That of a distribution may be too old.
+  if (const auto carried = base::carriedProgram("docker-buildx"); carried && configured.empty())
+    return *carried;
   if (auto found = findCliPlugin("buildx", std::move(configured))) return *found;
   throw base::ApiError(501,
                        "Buildx is not installed; install the package docker-buildx-plugin or "
@@ -126,6 +131,10 @@ base::Task<std::string> bake(docker::Engine& engine, const BuildJob& job, BakeRu
   if (result.status == base::timedOutStatus)
     throw base::ApiError(400, "it did not finish in " + base::shortDuration(run.timeout) +
                                   " (the setting build_timeout)");
+  if (result.status != 0 &&
+      RE2::PartialMatch(output.lastError(), "^(unknown flag: --allow|.*entitlement.*fs.read)"))
+    throw base::ApiError(
+        501, run.program + " is older than Buildx 0.19; set buildx_program to a newer one");
   if (result.status != 0) throw base::ApiError(400, output.lastError());
   std::ostringstream metadata;
   metadata << std::ifstream(home.path() + "/metadata.json").rdbuf();
