@@ -90,6 +90,14 @@ base::Task<std::string> ContainerCalls::withClusterState(std::string inspection)
   co_return health::shownInspection(std::move(inspection), verdict, seen, nameOf);
 }
 
+base::Task<> ContainerCalls::upload(Exchange& exchange, RouteMatch match) {
+  ObjectCalls::Owner owner =
+      co_await parts_.objects.owner(exchange, match, catalog::Kind::container);
+  if (!owner.node) co_return;
+  co_await parts_.rollouts.noteUpload(exchange, match);
+  co_await parts_.objects.send(exchange, match, std::move(*owner.node));
+}
+
 // ---- remove
 
 base::Task<> ContainerCalls::remove(Exchange& exchange, RouteMatch match) {

@@ -40,6 +40,8 @@ class ContainerCalls {
   base::Task<> inspect(Exchange& exchange, RouteMatch match);
   // DELETE /containers/{id}: with its copies, or with the volumes that are to go.
   base::Task<> remove(Exchange& exchange, RouteMatch match);
+  // PUT /containers/{id}/archive
+  base::Task<> upload(Exchange& exchange, RouteMatch match);
   // POST /commit: what a container was asked for is not asked for by its image.
   base::Task<> commit(Exchange& exchange, RouteMatch match);
 

@@ -1,5 +1,6 @@
 #include "proxy/api/rollout_calls.h"
 
+#include "cluster/catalog/retiring_name.h"
 #include "proxy/api/compose_client.h"
 #include "proxy/http/json_body.h"
 #include "proxy/http/respond.h"
@@ -25,6 +26,12 @@ base::Task<bool> RolloutCalls::serve(Exchange& exchange, RouteMatch match, clust
   if (removes) parts_.names.freed(names);
   co_await sendBare(exchange, 204);
   co_return true;
+}
+
+base::Task<> RolloutCalls::noteUpload(const Exchange& exchange, RouteMatch match) {
+  const catalog::ContainerIndex::Entry* entry = parts_.index.find(match.object).entry;
+  if (entry && entry->second.state == "created" && isFromCompose(exchange.request()))
+    co_await parts_.rollouts.noteUpload(catalog::labelMapOf(entry->second));
 }
 
 // The response waits for the switch, so that Compose's exit status says which version serves.

@@ -19,6 +19,8 @@ class RolloutCalls {
 
   // `node` has the container. Returns false if the caller has to serve the request.
   base::Task<bool> serve(Exchange& exchange, RouteMatch match, cluster::Node node);
+  // For a request that copies files into a container.
+  base::Task<> noteUpload(const Exchange& exchange, RouteMatch match);
 
  private:
   base::Task<> start(Exchange& exchange, RouteMatch match, cluster::Node node, std::string id);

@@ -170,7 +170,7 @@ constexpr Route table[] = {
      stopsContainer},
     {"HEAD", "/containers/{id}/archive", "container.download", inCluster<&ObjectCalls::container>},
     {"GET", "/containers/{id}/archive", "container.download", inCluster<&ObjectCalls::container>},
-    {"PUT", "/containers/{id}/archive", "container.upload", inCluster<&ObjectCalls::container>},
+    {"PUT", "/containers/{id}/archive", "container.upload", inCluster<&ContainerCalls::upload>},
     {"POST", "/containers/{id}/copy", "container.copy", inCluster<&ObjectCalls::container>},
     {"GET", "/containers/{id}/checkpoints", "checkpoint.read", inCluster<&ObjectCalls::container>},
     {"POST", "/containers/{id}/checkpoints", "container.checkpoint",

@@ -18,7 +18,7 @@ services:
     command: sh -c 'sleep 1; mkdir /w; echo $$VERSION $$(cat /built) >/w/index.html; exec ${SERVER:-httpd} -f -h /w'
     environment: [VERSION]
     ports: ["8080:80"]
-    healthcheck: {test: "wget -qO- 127.0.0.1", interval: 200ms, retries: 25}
+    healthcheck: {test: "wget -qO- 127.0.0.1", interval: 200ms, retries: "${RETRIES:-100}"}
     labels:
       io.drover.update.order: start-first
       io.drover.lb.web.host: shop.example
@@ -72,8 +72,9 @@ def test_no_request_fails_and_a_broken_version_leaves_the_old_one(cluster, compo
         assert compose(two, "up", "--detach", VERSION="2").returncode == 0
         assert [published(each) for each in cluster] == ["2"] * 3 and containers(third) == ["shop"]
 
-        failed = compose(third, "up", "--detach", VERSION="3", SERVER="no-such-server")
-        assert failed.returncode == 1 and b"keeps serving" in failed.stderr
+        for _ in range(2):
+            failed = compose(third, "up", "--detach", VERSION="3", SERVER="httpd -p 81", RETRIES="1")
+            assert failed.returncode == 1 and b"is unhealthy, so the previous one keeps serving" in failed.stderr
         assert [published(each) for each in cluster] == ["2"] * 3
 
         assert compose(one, "up", "--detach", VERSION="4").returncode == 0
@@ -83,8 +84,9 @@ def test_no_request_fails_and_a_broken_version_leaves_the_old_one(cluster, compo
     assert set(answers) == {"200"}
 
 
-@pytest.mark.parametrize(("more", "message"), [("    volumes: [/srv/db:/db]\n", "io.drover.update.shared-data"),
-                                               ("      io.drover.update.deadline: soon\n", "io.drover.update.deadline")])
+@pytest.mark.parametrize(("more", "message"), [
+    ("    volumes: [/srv/db:/db]\n", "io.drover.update.shared-data"),
+    ("      io.drover.update.deadline: soon\n", "io.drover.update.deadline")])
 def test_what_cannot_overlap_is_refused_before_anything_stops(one, compose, tmp_path, more, message):
     assert compose(one, "up", "--wait", VERSION="1").returncode == 0
     write(tmp_path, {"compose.yaml": SHOP + more})
@@ -117,9 +119,23 @@ def test_a_container_that_stops_first_keeps_its_address_and_outlives_a_broken_im
     wait_until(lambda: published(one) == "1 new" and containers(one) == ["shop"], 60, what=lambda: containers(one))
     assert one.docker(*address) == first
 
-    push(one, image, "$(rm /bin/httpd)")
-    wait_until(lambda: any("failed to update a container" in each.log() for each in cluster), 60)
+    push(one, image, "broken >/w; echo")
+    wait_until(lambda: any("the new container exited" in each.log() for each in cluster), 60)
     wait_until(lambda: published(one) == "1 new" and containers(one) == ["shop"], 30, what=lambda: containers(one))
+
+
+def test_a_container_with_an_inline_config_is_left_to_compose(cluster, compose, tmp_path):
+    one = cluster[0]
+    image = f"{one.host.address}:5000/configured:1"
+    push(one, image, "old")
+    more = "      io.drover.image.watch: 1s\n    configs: [own]\nconfigs: {own: {content: inline}}\n"
+    write(tmp_path, {"compose.yaml": SHOP + more})
+    assert compose(one, "up", "--wait", VERSION="1", IMAGE=image).returncode == 0
+    push(one, image, "new")
+    wait_until(lambda: any("has copied configs or secrets" in each.log() for each in cluster), 60)
+    assert published(one) == "1 old"
+    assert compose(one, "up", "--wait", VERSION="1", IMAGE=image).returncode == 0
+    assert published(one) == "1 new" and one.docker("exec", "shop", "cat", "/own") == "inline"
 
 
 def test_a_stack_follows_its_image_or_only_tells_of_it(cluster, tmp_path):
@@ -136,5 +152,17 @@ def test_a_stack_follows_its_image_or_only_tells_of_it(cluster, tmp_path):
         wait_until(lambda: [stack(two, "site")[each] for each in ("Revision", "State")] == [2, "deployed"], 60)
         wait_until(lambda: any("service site_tells" in each.log() for each in cluster), 30, what="the notification")
         assert [run_in(two, "site_" + each, "cat /built") for each in ("follows", "tells")] == ["new", "old"]
+
+        # A new process knows only the revisions.
+        plugin.run(two, "stack", "rollback", "site", timeout=180)
+        for node in cluster:
+            node.stop()
+        told = sum(each.log().count("service site_tells") for each in cluster)
+        for node in cluster:
+            node.start()
+        wait_until(lambda: sum(each.log().count("service site_tells") for each in cluster) > told, 60)
+        push(one, image, "newer")
+        wait_until(lambda: [stack(two, "site").get(each) for each in ("Revision", "State")] == [4, "deployed"], 60)
+        assert run_in(two, "site_follows", "cat /built") == "newer"
     finally:
         remove_all(one)

@@ -7,6 +7,7 @@
 #include "cluster/catalog/retiring_name.h"
 #include "docker/image_pull.h"
 #include "labels/update_labels.h"
+#include "workloads/rollouts/copied_files.h"
 #include "workloads/rollouts/updated_spec.h"
 
 namespace rollouts {
@@ -23,6 +24,8 @@ std::string specOfContainer(const catalog::Context& c,
 std::string whyTied(const catalog::Context& c, const orchestrator::Relocation& relocation,
                     const catalog::ContainerIndex::Entry& entry) {
   if (c.index.globals().contains(entry.first)) return "it is a global container";
+  if (hasCopiedFiles(c.store, catalog::labelMapOf(entry.second)))
+    return "Compose has copied configs or secrets into it";
   for (const orchestrator::Unit& unit : relocation.unitsOn(entry.second.owner)) {
     if (std::ranges::count(unit, entry.first) > 0 && unit.back() != entry.first)
       return "other containers use its network or volumes, or are its sidekicks";

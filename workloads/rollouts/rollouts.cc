@@ -5,6 +5,7 @@
 #include "base/wall_clock.h"
 #include "cluster/catalog/retiring_name.h"
 #include "labels/update_labels.h"
+#include "workloads/rollouts/copied_files.h"
 
 namespace rollouts {
 namespace {
@@ -72,6 +73,10 @@ bool Rollouts::concerns(const catalog::ContainerIndex::Entry& container) const {
             catalog::findLabel(facts.labels, labels::updateOrderLabel)) &&
            isInSlot(facts, identity);
   });
+}
+
+base::Task<> Rollouts::noteUpload(labels::Labels own) {
+  if (own.contains(labels::imageWatchLabel)) co_await recordCopiedFiles(c_.store, std::move(own));
 }
 
 base::Task<bool> Rollouts::defer(cluster::Node node, std::string container, Request request) {
@@ -204,6 +209,7 @@ base::Task<Readiness> Rollouts::advance(std::string container) {
   if (!successor) co_return co_await settleOrphan(*retiring, slot.identity);
 
   Readiness readiness = co_await checkReadiness(c_, successor->id, retiring->id);
+  if (readiness.state == pending) failures_.erase(retiring->id);
   if (readiness.state == ready) {
     // Every node must know where the successor is reached before the old container is withdrawn.
     co_await ingress_.containerPorts.settled();
@@ -212,15 +218,32 @@ base::Task<Readiness> Rollouts::advance(std::string container) {
     c_.log.info("container replaced", {{"container", successor->id}, {"name", successor->name}});
   }
   if (readiness.state != failed) co_return readiness;
-  readiness.why = "container " + successor->name + " " + readiness.why + ", so the previous one " +
-                  (retiring->isRunning() ? "keeps serving" : "stays") + " as " + retiring->name +
-                  "; see \"docker logs " + successor->name + "\"";
-  const Failure earlier = std::exchange(failures_[retiring->id], {successor->id, readiness.why});
-  if (earlier.successor != successor->id) {
-    c_.log.warn("a rollout has failed", {{"container", successor->id}, {"reason", readiness.why}});
-    notify_("deploy-failed", readiness.why);
+  co_return co_await giveUp(*retiring, *successor, readiness.why);
+}
+
+// Compose sends no start for a running container, so the next `up` would report success.
+base::Task<Readiness> Rollouts::giveUp(const SlotMember& retiring, const SlotMember& successor,
+                                       std::string why) {
+  const Failure earlier = failures_[retiring.id];
+  const bool isKnown = earlier.successor == successor.id;
+  const bool isActive = successor.isRunning() || successor.state == "restarting";
+  if (isKnown && earlier.wasStopped && !isActive)
+    co_return Readiness{Readiness::State::failed, earlier.text};
+  why = "container " + successor.name + " " + why + ", so the previous one " +
+        (retiring.isRunning() ? "keeps serving" : "stays") + " as " + retiring.name +
+        "; see \"docker logs " + successor.name + "\"";
+  const bool stops = isActive && retiring.isRunning();
+  failures_[retiring.id] = {successor.id, why, stops};
+  if (!isKnown) {
+    c_.log.warn("a rollout has failed", {{"container", successor.id}, {"reason", why}});
+    notify_("deploy-failed", why);
   }
-  co_return readiness;
+  if (stops) {
+    const catalog::NodeReply stopped =
+        co_await c_.nodeClient.stop(catalog::NodeClient::here(), successor.id);
+    requireDone(stopped, "stop container " + successor.name);
+  }
+  co_return Readiness{Readiness::State::failed, why};
 }
 
 // The successor was moved or rescheduled, or else removed by another client than Compose.

@@ -28,6 +28,9 @@ class Rollouts {
   // Returns whether Compose's requests for this container may belong to a rollout.
   bool concerns(const catalog::ContainerIndex::Entry& container) const;
 
+  // Compose is about to copy files into the container. Throws base::ApiError.
+  base::Task<> noteUpload(labels::Labels own);
+
   // These ask the container's node, and throw base::ApiError.
 
   // Returns whether the request has been served, because the container has to keep running.
@@ -58,6 +61,8 @@ class Rollouts {
   base::Task<> drive(std::string retiring);
   // Takes the next step in the slot of this container. It is ready once none is retiring.
   base::Task<Readiness> advance(std::string container);
+  base::Task<Readiness> giveUp(const SlotMember& retiring, const SlotMember& successor,
+                               std::string why);
   base::Task<Readiness> settleOrphan(const SlotMember& retiring, const labels::Identity& identity);
   base::Task<> removeRetiring(const Slot& slot);
 
@@ -69,6 +74,7 @@ class Rollouts {
   std::set<std::string> driven_;  // IDs of retiring containers
   struct Failure {
     std::string successor, text;
+    bool wasStopped = false;  // so its exit status does not tell the cause
   };
   std::map<std::string, Failure> failures_;  // by the ID of the retiring container
   catalog::Controller controller_;
