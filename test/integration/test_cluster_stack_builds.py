@@ -116,10 +116,11 @@ def test_a_dockerfile_starts_from_the_image_of_another_service(one, git, build_o
         git.commit("based", {
             "compose.yaml": f"""services:
   base: {{build: base, image: own/base, deploy: {{replicas: 0}}}}
-  app: {{build: app, init: true, command: sleep 1d, deploy: {QUICK}}}""",
+  app: {{build: app, init: true, command: sleep 1d, deploy: {QUICK}}}
+  worker: {{image: shop-app, init: true, command: sleep 1d, deploy: {QUICK}}}""",
             "base/Dockerfile": f"FROM busybox\nRUN echo {version} >/version", "app/Dockerfile": "FROM own/base"})
         assert "privileges" not in deploy(one, "shop", "--build", *from_git(git, "based"))[1]
-        assert run_in(one, "shop_app", "cat /version") == version
+        assert run_in(one, "shop_app", "cat /version") == run_in(one, "shop_worker", "cat /version") == version
 
 
 def test_a_build_secret_reaches_no_log_layer_or_plan(cluster, git):
@@ -133,6 +134,17 @@ def test_a_build_secret_reaches_no_log_layer_or_plan(cluster, git):
     shown += [*plugin.run(one, "stack", "builds", "shop", "--follow"), *(each.log() for each in cluster)]
     assert all(SECRET not in each for each in shown)
     assert SECRET.encode() not in one.direct.cli("save", running(one)[1]).stdout
+
+
+@pytest.mark.parametrize("number", range(3), ids=["classic", "containerd", "oldest"])
+def test_two_stacks_do_not_share_a_step_that_has_read_a_secret(cluster, git, build_on, number):
+    build_on(cluster[number])
+    files = project(1, "RUN --mount=type=secret,id=db cp /run/secrets/db /rendered", "{context: app, secrets: [db]}",
+                    "secrets: {db: {environment: DB}}")
+    git.commit(f"shared{number}", files)
+    for name in ("staging", "shop"):
+        deploy(cluster[0], name, *from_git(git, f"shared{number}"), f"--set=DB={name}")
+        assert run_in(cluster[0], name + "_app", "cat /rendered") == name
 
 
 @pytest.mark.parametrize("build", ["/etc", "../..", "link", "{context: app, dockerfile: /etc/passwd}",

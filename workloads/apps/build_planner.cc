@@ -191,6 +191,14 @@ base::Task<> BuildPlanner::provide(const DeployRequest& request, const Project& 
     if (!isNew && !isOnlyPlanned && hasFiles)
       draft.plan.warnings.push_back("service " + each.service +
                                     " keeps its image, because this client has not built it");
+    const std::string inCompose = each.nameInCompose(request.stack);
+    if (!buildsCommit && project.builds.size() > 1 && each.image.empty() &&
+        site_.context.locator.isTag(inCompose))
+      draft.plan.warnings.push_back("service " + each.service +
+                                    ": this deploy does not update the image " + inCompose +
+                                    "; remove that image, and give a Dockerfile that starts from "
+                                    "it the additional context service:" +
+                                    each.service);
     if (!isNew && !earlier.contains(each.service)) continue;
     BuiltImage image = (isNew ? built : earlier).at(each.service);
     image.definition = base::sha256(each.definition);

@@ -48,7 +48,7 @@ Test(project_builds, a_service_with_an_image_is_built_only_on_request) {
 Test(project_builds, a_built_image_runs_only_on_its_platform) {
   apps::StackSpecs specs;
   specs.services["shop_web"] = "{}";
-  apps::useBuiltImage("shop", {"web", "{}", false, {"web"}}, {"i:1", "linux/arm64/v8"}, specs);
+  apps::useBuiltImage("shop", {"web", "{}", "", {"web"}}, {"i:1", "linux/arm64/v8"}, specs);
   const apps::JsonEdit spec(specs.services["shop_web"]);
   cr_expect_eq(apps::plainText(spec["TaskTemplate.ContainerSpec.Image"]), "i:1");
   cr_expect_eq(apps::plainText(spec["TaskTemplate.Placement.Platforms"]),
@@ -94,6 +94,27 @@ Test(bake_file, a_preview_has_its_own_cache_mounts) {
         R"("dockerfile_inline":"{\"syntax\":\"x\"}")",
         R"("dockerfile_inline":"# syntax=docker/dockerfile-x")"})
     cr_expect(bakeTarget(build, true).starts_with("400 service web: build"), "%s", build);
+}
+
+Test(bake_file, the_image_of_another_service_is_its_build_unless_a_stage_has_the_name) {
+  const auto contexts = [](const std::string& dockerfile) -> std::string {
+    const std::string web = apps::JsonEdit().setText("dockerfile_inline", dockerfile).text();
+    const auto resolve = [](const std::string& path) { return std::optional(path); };
+    try {
+      const apps::BakeFile file = apps::bakeFileOf({{"web", web}, {"a", "{}", "base"}, {"b", "{}"}},
+                                                   {"shop", "", "t", resolve, false});
+      return apps::jsonText(apps::JsonEdit(file.json)["target.web.contexts"]);
+    } catch (const base::ApiError& error) {
+      return error.what();
+    }
+  };
+  const char* cases[][2] = {{"# as base \nFROM base:latest", R"({"base":"target:a"})"},
+                            {"FROM x\nCOPY --from=shop-b /a /a", R"({"shop-b":"target:b"})"},
+                            {"FROM x AS base\nFROM base", "null"},
+                            {"FROM base AS base", "rename the stage"},
+                            {"FROM base AS one\nfrom x as base", "rename the stage"}};
+  for (const auto& [text, part] : cases)
+    cr_expect(test::holds(contexts(text), part), "%s: %s", text, contexts(text).c_str());
 }
 
 Test(build_output, a_secret_is_hidden_wherever_the_writes_split_it) {

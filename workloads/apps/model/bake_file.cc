@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "base/digest.h"
 #include "docker/built_image.h"
 #include "docker/dockerfile_scanner.h"
 #include "docker/image_reference.h"
@@ -131,6 +132,19 @@ class TargetMapper {
     return found == options_.dockerfiles.end() ? target_.inlineDockerfile : found->second;
   }
 
+  // Refuses a name that is an image before it becomes a stage.
+  bool isStage(const std::string& text, const std::string& name) const {
+    const std::string quoted = RE2::QuoteMeta(name), from = R"(\n[ \t]*FROM[ \t][^\n]*?)";
+    std::string before;
+    if (!RE2::PartialMatch(text, "(?is)^(.*?" + from + R"([ \t])AS[ \t]+)" + quoted + R"(\s)",
+                           &before))
+      return false;
+    if (RE2::PartialMatch(before,
+                          R"((?i)\n[ \t]*FROM[ \t]+(--\S+[ \t]+)*)" + quoted + R"((:latest)?\s)"))
+      build_.refuse(name + " is both a stage and the image of another service; rename the stage");
+    return true;
+  }
+
   // A Dockerfile may start from another service's image, which must be that of this commit.
   void mapBaseImages() {
     const std::string text = "\n" + dockerfileText() + "\n";
@@ -138,9 +152,7 @@ class TargetMapper {
     for (const std::string& image : scanner.scan(text)) {
       const std::string listed = docker::listedImageName(image);
       const auto other = std::ranges::find_if(all_, [&](const ServiceBuild& each) {
-        const std::string name =
-            each.image.empty() ? options_.stack + "-" + each.service : each.image;
-        return each.service != target_.service && docker::listedImageName(name) == listed;
+        return each.service != target_.service && each.nameInCompose(options_.stack) == listed;
       });
       if (other == all_.end()) {
         file_.images.push_back(image);
@@ -149,9 +161,7 @@ class TargetMapper {
       // BuildKit looks for a context by the short name, and prefers it to a stage.
       std::string key = listed;
       RE2::Replace(&key, ":latest$", "");
-      if (RE2::PartialMatch(text, R"((?i)\sas\s+)" + RE2::QuoteMeta(key) + R"(\s)") ||
-          base::member(json_["contexts"], key.c_str()))
-        continue;
+      if (isStage(text, key) || base::member(json_["contexts"], key.c_str())) continue;
       json_.setMember("contexts", key,
                       textValue("target:" + nameOf(static_cast<size_t>(other - all_.begin()))));
     }
@@ -181,12 +191,21 @@ class TargetMapper {
     }
   }
 
+  // All builds of an engine share its caches, and a secret's value is no part of a step's key. Host
+  // names are. Old engines ignore the argument, and old versions of Buildx the extra host.
+  void separateCaches() {
+    if (options_.isPreview) target_.arguments["BUILDKIT_CACHE_MOUNT_NS"] = options_.stack;
+    if (!options_.isPreview && json_["secret"].IsNull()) return;
+    const std::string host = "stack-" + base::sha256(options_.stack).substr(0, 16);
+    target_.arguments["BUILDKIT_SANDBOX_HOSTNAME"] = host;
+    json_.setMember("extra-hosts", host, textValue("127.0.0.1"));
+  }
+
   void mapOptions() {
     for (const auto& [name, value] : membersOf(build_.take("args"))) {
       if (!value->IsNull()) target_.arguments[name] = plainText(*value);
     }
-    // All builds of an engine would share their cache mounts, which may have production's secrets.
-    if (options_.isPreview) target_.arguments["BUILDKIT_CACHE_MOUNT_NS"] = options_.stack;
+    separateCaches();
     json_.setLabels("args", target_.arguments)
         .setLabels("labels", textMembers(build_.take("labels")));
     for (const auto& [key, member] :

@@ -30,6 +30,10 @@ void dropBuildSecrets(const JsonEdit& given, JsonEdit& model) {
 
 }  // namespace
 
+std::string ServiceBuild::nameInCompose(const std::string& stack) const {
+  return docker::listedImageName(image.empty() ? stack + "-" + service : image);
+}
+
 ProjectBuilds takeBuilds(const std::string& stack, const std::string& json, bool buildsAll) {
   const JsonEdit given(json);
   const std::map<std::string, const Json*> services = membersOf(given["services"]);
@@ -43,8 +47,9 @@ ProjectBuilds takeBuilds(const std::string& stack, const std::string& json, bool
     JsonEdit definition(replaced(jsonText(at(*service, "build")), "$$", "$"));
     if (const std::string platform(base::text(*service, "platform")); !platform.empty())
       definition.setTexts("platforms", {platform});
-    if (!image.empty()) byImage.emplace(docker::listedImageName(image), builds.services.size());
-    builds.services.push_back({key, definition.text(), image, {key}});
+    const ServiceBuild& build =
+        builds.services.emplace_back(ServiceBuild{key, definition.text(), image, {key}});
+    byImage.emplace(build.nameInCompose(stack), builds.services.size() - 1);
   }
   if (builds.services.empty()) return {{}, json};
 

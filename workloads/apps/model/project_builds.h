@@ -15,6 +15,9 @@ struct ServiceBuild {
   std::string definition;  // the JSON of its `build`, with `platforms` if the service has one
   std::string image = {};  // the name that the file gives it, if any
   std::vector<std::string> users = {};  // the keys of the services that run the image
+
+  // Returns the name, with its tag, that `docker compose build` would give the image.
+  std::string nameInCompose(const std::string& stack) const;
 };
 
 struct ProjectBuilds {
