@@ -316,3 +316,39 @@ test("a stack from Git is read-only, and syncs", async ({ page }) => {
   await complete(page, "Remove");
   await removeStack(page, "site");
 });
+
+test("a build shows its output, also when it fails", async ({ page }) => {
+  repository.commit({
+    "built/compose.yaml": sleeper("built").replace("image: busybox", "build: ."),
+    "built/Dockerfile": "FROM busybox\nRUN echo '<b>step</b>' $((6 * 7))\n",
+  });
+  await page.goto("stacks?new=Git");
+  const fields = {
+    Name: "built",
+    Repository: `${repository.url}#main:built`,
+    "CA certificate": repository.ca,
+    Poll: "off",
+  };
+  for (const [label, value] of Object.entries(fields))
+    await page.getByLabel(label, { exact: true }).fill(value);
+  await button(page, "Review").click();
+  await expect(dialogOf(page)).toContainText("1 to build");
+  await complete(page, "Deploy");
+  await expectDeployed(page, 1);
+  await page.getByRole("tab", { name: "Builds" }).click();
+  await expect(page.getByRole("group", { name: "Build log" })).toContainText("<b>step</b> 42");
+  expect(await violationsOf(page)).toEqual([]);
+
+  repository.commit({ "built/Dockerfile": "FROM busybox\nRUN echo broken $((6 * 7)); false\n" });
+  await page.getByRole("tab", { name: "Files" }).click();
+  await button(page, "Sync").click();
+  await submit(page, "Sync");
+  await expect(dialogOf(page).getByRole("group", { name: "Build log" })).toContainText("broken 42");
+  await expect(dialogOf(page)).toContainText("exit code: 1");
+  await page.keyboard.press("Escape");
+  await page.getByRole("tab", { name: "Builds" }).click();
+  await expect(row(page, "Failed")).toBeVisible();
+  await page.getByRole("tab", { name: "Previews" }).click();
+  await expect(page.getByText("Previews are not enabled.")).toBeVisible();
+  await removeStack(page, "built");
+});

@@ -60,6 +60,8 @@ export function labUp(hosts = 3, ...droverArguments: string[]): Promise<string> 
     "--storage-min-free=0",
     "--drover-arg",
     `--compose-program=${tools}/cli-plugins/docker-compose`,
+    "--drover-arg",
+    `--buildx-program=${tools}/cli-plugins/docker-buildx`,
     ...droverArguments.flatMap((argument) => ["--drover-arg", argument]),
   );
 }
