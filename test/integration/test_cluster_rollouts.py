@@ -131,6 +131,7 @@ def test_a_container_with_an_inline_config_is_left_to_compose(cluster, compose, 
     more = "      io.drover.image.watch: 1s\n    configs: [own]\nconfigs: {own: {content: inline}}\n"
     write(tmp_path, {"compose.yaml": SHOP + more})
     assert compose(one, "up", "--wait", VERSION="1", IMAGE=image).returncode == 0
+    assert compose(one, "run", "--rm", "web", "true", VERSION="1", IMAGE=image).returncode == 0
     push(one, image, "new")
     wait_until(lambda: any("has copied configs or secrets" in each.log() for each in cluster), 60)
     assert published(one) == "1 old"

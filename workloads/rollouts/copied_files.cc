@@ -5,6 +5,8 @@
 namespace rollouts {
 namespace {
 
+constexpr size_t keptVersions = 50;
+
 constexpr catalog::ObjectKind<std::string> copiedFilesKind{
     "compose-files/",
     [](std::string_view, const auto& stored) { return std::optional<std::string>(stored.value); },
@@ -24,15 +26,17 @@ std::string versionOfService(const labels::Labels& own) {
 base::Task<> recordCopiedFiles(catalog::ObjectStore& store, labels::Labels own) {
   if (hasCopiedFiles(store, own)) co_return;
   const std::string key = keyOfService(own);
-  const auto change = [&own](std::optional<std::string>& version) {
-    version = versionOfService(own);
+  const auto change = [&own](std::optional<std::string>& versions) {
+    const std::string added = versionOfService(own) + "\n";
+    versions = (added + versions.value_or("")).substr(0, keptVersions * added.size());
     return true;
   };
   co_await store.update(copiedFilesKind, key, change);
 }
 
 bool hasCopiedFiles(const catalog::ObjectStore& store, const labels::Labels& own) {
-  return store.get(copiedFilesKind, keyOfService(own)) == versionOfService(own);
+  const std::string versions = store.get(copiedFilesKind, keyOfService(own)).value_or("");
+  return versions.find(versionOfService(own)) != versions.npos;
 }
 
 }  // namespace rollouts

@@ -2,7 +2,7 @@
 
 // Compose copies a config or secret that has no file into the container, between its create and its
 // start. A successor that drover creates would lack it. The object compose-files/HASH has the last
-// version of a service for which Compose has done that.
+// versions of a service for which Compose has done that.
 
 #include <string>
 

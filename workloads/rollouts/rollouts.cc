@@ -76,7 +76,8 @@ bool Rollouts::concerns(const catalog::ContainerIndex::Entry& container) const {
 }
 
 base::Task<> Rollouts::noteUpload(labels::Labels own) {
-  if (own.contains(labels::imageWatchLabel)) co_await recordCopiedFiles(c_.store, std::move(own));
+  if (own.contains(labels::imageWatchLabel) && labels::isComposeReplica(own))
+    co_await recordCopiedFiles(c_.store, std::move(own));
 }
 
 base::Task<bool> Rollouts::defer(cluster::Node node, std::string container, Request request) {

@@ -18,8 +18,15 @@ void dropImageDefaults(const JsonEdit& given, const Json& image, JsonEdit& spec)
   const auto isInherited = [&](const char* name) {
     return apps::jsonText(given[name]) == apps::jsonText(base::child(image, name));
   };
-  for (const char* name : {"Entrypoint", "WorkingDir", "User", "StopSignal", "Healthcheck"}) {
+  for (const char* name : {"Entrypoint", "WorkingDir", "User", "StopSignal"}) {
     if (isInherited(name)) spec.erase(name);
+  }
+  // The engine merges the two checks member by member.
+  spec.erase("Healthcheck");
+  for (const auto& [name, value] : apps::membersOf(given["Healthcheck"])) {
+    if (apps::jsonText(*value) !=
+        apps::jsonText(base::child(base::child(image, "Healthcheck"), name.c_str())))
+      spec.setMember("Healthcheck", name, *value);
   }
   // A container with its own entrypoint inherits no command.
   if (isInherited("Cmd") && isInherited("Entrypoint")) spec.erase("Cmd");

@@ -6,10 +6,13 @@
 
 Test(updated_spec, only_what_the_old_image_contributed_is_left_out) {
   const char* image = R"({"Config":{"Entrypoint":["e"],"Cmd":["c"],"User":"u","Env":["V=1"],
-      "Labels":{"version":"1"},"ExposedPorts":{"80/tcp":{}}}})";
+      "Labels":{"version":"1"},"ExposedPorts":{"80/tcp":{}},
+      "Healthcheck":{"Interval":1,"Test":["CMD","t"]}}})";
   const char* cases[][3] = {
       {R"({"Entrypoint":["e"],"Cmd":["c"]})", "Cmd", ""},
       {R"({"Entrypoint":["own"],"Cmd":["c"]})", "Cmd", R"(["c"])"},
+      {R"({"Healthcheck":{"Test":["CMD","t"],"Interval":1}})", "Healthcheck", ""},
+      {R"({"Healthcheck":{"Test":["CMD","t"],"Interval":2}})", "Healthcheck", R"({"Interval":2})"},
       {R"({"User":"u"})", "User", ""},
       {R"({"User":"own"})", "User", "own"},
       {R"({"Env":["OWN=1","V=1"]})", "Env", R"(["OWN=1"])"},
