@@ -363,7 +363,7 @@
 #cleanup_unused_for: 168h
 
 # Images that the cleanup never removes. Takes a list, each item a name or a repository, with * and
-# ?. Default: .
+# ?. Default: none.
 #cleanup_keep:
 #  - ""
 

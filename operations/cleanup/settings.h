@@ -42,6 +42,7 @@ struct CleanupSettings {
           &CleanupSettings::cleanupUnusedFor);
     visit(base::SettingKey{.name = "cleanup_keep",
                            .help = "Images that the cleanup never removes.",
+                           .empty = "none",
                            .takes = "a name or a repository, with * and ?"},
           &CleanupSettings::cleanupKeep);
     visit(base::SettingKey{.name = "cleanup_build_cache",

@@ -22,7 +22,8 @@ Test(cleanup_plan, the_verdicts_for_three_equal_copies) {
   using enum cleanup::Origin;
   using Tags = std::set<std::string>;
   const Tags app{"app:1"}, built{"drover.invalid/shop/web:1"};
-  const std::vector<std::string> digest{"app@sha256:2"};
+  const std::string id = "sha256:" + std::string(64, '1');
+  const std::vector<std::string> digest{"app@sha256:" + std::string(64, '2')};
   // The letters stand for keep, remove under pressure, and remove.
   const struct {
     const char *what, *verdicts;
@@ -38,7 +39,7 @@ Test(cleanup_plan, the_verdicts_for_three_equal_copies) {
       {"a container", "kkk", app, {usageOf(pulled, 200).entry, true}, digest},
       {"needed", "kkr", app, usageOf(pulled, 200, "revision 1"), digest},
       {"in no registry", "krr", app, usageOf(copied, 200)},
-      {"containerd's own digest", "krr", app, usageOf(copied, 200), {"app@sha256:1"}},
+      {"containerd's own digest", "krr", app, usageOf(copied, 200), {"app@" + id}},
       {"untagged", "rrr", {}, usageOf(copied, 200)},
       {"just built", "kkk", built, usageOf(user, 0)},
       {"built", "rrr", built, usageOf(user, 2)},
@@ -53,7 +54,7 @@ Test(cleanup_plan, the_verdicts_for_three_equal_copies) {
     settings.cleanupKeep = each.keep;
     cleanup::Inventory all;
     for (const char node : {'a', 'b', 'c'})
-      all.insert({"x", {test::node(node), "sha256:1", "x", each.tags, each.digests}});
+      all.insert({"x", {test::node(node), id, "x", each.tags, each.digests}});
     std::string verdicts;
     for (const auto& [content, copy] : all)
       verdicts +=
