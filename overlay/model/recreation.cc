@@ -13,7 +13,8 @@ namespace overlay {
 bool recreates(std::string_view name, std::string_view id, const catalog::ContainerFacts& old) {
   if (name.empty() || old.names.empty() || !catalog::findLabel(old.labels, composeProjectLabel))
     return false;
-  if (const auto moving = catalog::parseMovingName(name)) return id.starts_with(moving->shortId);
+  // The name of a replacement for an unhealthy container also has its maker.
+  if (name == catalog::movingName(old.names.front(), id)) return true;
   const std::string prefix = std::string(docker::shortId(id)) + "_";
   if (old.names.front() == name) return false;
   return name.starts_with(prefix) || old.names.front() == prefix + std::string(name);

@@ -13,8 +13,9 @@ Test(recreation, the_temporary_names_of_compose_identify_the_predecessor) {
   cr_expect_not(overlay::recreates("0123456789ab_app-web-1", id, old), "it is not Compose's");
   old.labels = {{"com.docker.compose.project", "app"}};
   cr_expect(overlay::recreates("0123456789ab_app-web-1", id, old));
+  cr_expect(overlay::recreates("app-web-1.moving.0123456789ab", id, old), "an image update");
   for (const char* other :
-       {"", "app-web-2", "0123456789ac_app-web-1", "app-web-1.moving.0123456789ab"})
+       {"", "app-web-2", "0123456789ac_app-web-1", "app-web-1.moving.abcd.0123456789ab"})
     cr_expect_not(overlay::recreates(other, id, old), "%s", other);
   old.names = {"0123456789ab_app_web_1"};
   cr_expect(overlay::recreates("app_web_1", id, old));
