@@ -49,7 +49,7 @@ export function usePlan(deployment: Deployment, enabled = true): UseQueryResult<
     async queryFn({ signal }) {
       const plan = await request(deployment, { "dry-run": 1 }, signal);
       // The builds of a plan for files are the client's, and only the CLI has the sources.
-      return deployment.body.Files ? { ...plan, Builds: [] } : plan;
+      return deployment.body && "Files" in deployment.body ? { ...plan, Builds: [] } : plan;
     },
     placeholderData: keepPreviousData,
     refetchOnWindowFocus: false,
