@@ -1,6 +1,6 @@
 #pragma once
 
-// What every deploy of a preview has to pass, whoever asks for it.
+// The checks that every deploy of a preview must pass, regardless of the caller's role.
 
 #include "workloads/apps/sources.h"
 #include "workloads/apps/stack_access.h"
@@ -9,7 +9,7 @@ namespace apps {
 
 bool isPreview(const catalog::ObjectStore& store, const std::string& stack);
 
-// Anybody who can push a branch writes these files. Throws base::ApiError unless they pass the
+// Any user who can push a branch writes these files. Throws base::ApiError unless they pass the
 // allow-list, refer only to the preview's own objects, and have routes only for hosts of their own.
 void confinePreview(const Site& site, const StackAccess& access, Draft& draft);
 
