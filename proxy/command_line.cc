@@ -153,7 +153,7 @@ CommandLine parseCommandLine(int argc, const char* const* argv, std::string_view
   });
 
   try {
-    app.parse(argc, argv);
+    app.parse(cli::wordsForParser(cli::Words(argv + 1, argv + argc), app));
   } catch (const CLI::CallForHelp&) {
     out << app.help();
     line.exitCode = 0;

@@ -65,6 +65,24 @@ std::vector<std::pair<std::string, std::string>> childrenOf(const std::string& g
   return children;
 }
 
+Words wordsForParser(std::span<const std::string> words, const CLI::App& app) {
+  Words result;
+  bool hasOptions = true;
+  for (const std::string& word : words) {
+    hasOptions = hasOptions && word != "--";
+    const std::string name = word.substr(0, word.size() - 1);
+    const bool isEmpty = hasOptions && word.starts_with("--") && word.ends_with('=');
+    const CLI::Option* option = isEmpty ? app.get_option_no_throw(name) : nullptr;
+    if (option && option->get_items_expected_min() > 0) {
+      result.insert(result.end(), {name, ""});
+    } else {
+      result.push_back(word);
+    }
+  }
+  std::ranges::reverse(result);
+  return result;
+}
+
 bool parseArguments(const Command& command, const Words& arguments, Context& context) {
   // A command that passes its arguments on has options of its own only before a leading "--".
   auto passed = arguments.end();
@@ -88,7 +106,7 @@ bool parseArguments(const Command& command, const Words& arguments, Context& con
     options.push_back(option->allow_extra_args(false));
   }
   app.add_option("operands", context.operands);
-  Words reversed(std::make_reverse_iterator(passed), arguments.rend());
+  Words reversed = wordsForParser({arguments.begin(), passed}, app);
   try {
     app.parse(reversed);
   } catch (const CLI::CallForHelp&) {

@@ -468,6 +468,10 @@ Test(config, help_version_and_check_print_and_end) {
   cr_assert_eq(printed, "The configuration is valid.\n");
 }
 
+Test(config, an_empty_value_does_not_take_the_next_flag) {
+  cr_assert_eq(parse({"--config", "/dev/null", "--cleanup-keep=", "--check-config"}).exitCode, 0);
+}
+
 Test(config, check_also_looks_for_the_tls_files) {
   cr_assert_eq(
       problemsOfFlags({"--check-config", "--config", "/dev/null", "--tls-key", "/none.pem"}),

@@ -77,6 +77,13 @@ Test(arguments, values_are_taken_literally) {
   cr_expect_eq(ParsedLine({"webhook", "create", "scale", "--by", "-1"}).context.value("by"), "-1");
 }
 
+Test(arguments, an_empty_value_does_not_take_the_next_word) {
+  const ParsedLine line({"stack", "deploy", "shop", "--profile=", "--dry-run"});
+  cr_expect(line.context.has("dry-run"));
+  cr_expect(line.context.values("profile") == Words{""});
+  cr_expect(ParsedLine({"logs", "--", "--tail="}).context.operands == Words{"--tail="});
+}
+
 Test(arguments, docker_arguments_are_passed_on_unparsed) {
   const Words run{"run", "--help", "busybox", "--", "x"};
   cr_expect(ParsedLine({"system", "run", "--help", "busybox", "--", "x"}).context.operands == run);
