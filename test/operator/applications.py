@@ -77,6 +77,7 @@ class Release:
 
     variable: int = 1
     image: str = "1"  # the tag, or the number of the build
+    watched_tag: str | None = None  # a tag that drover follows, and that points to `image`
     page: int = 1
     has_step: bool = False  # a second service that runs once and exits with 0
     label: str | None = None  # a further label, as KEY=VALUE
@@ -100,7 +101,7 @@ def dockerfile(release):
 
 
 def compose_file(app, release):
-    image = app.built_image if app.is_built else f"${{REGISTRY}}/app:{release.image}"
+    image = app.built_image if app.is_built else f"${{REGISTRY}}/app:{release.watched_tag or release.image}"
     origin = {"build": "."} if app.builds_from else {"image": image}
     name = f"${{APP:-{app.name}}}" if app.builds_from == "git" else app.name  # A preview sets APP.
     environment = [f"NAME={name}", f"VERSION={release.variable}", *["CRASH=1"] * release.crashes]
@@ -111,6 +112,7 @@ def compose_file(app, release):
         "io.drover.drain-timeout=1s",
         *["io.drover.rebalance=true"] * app.is_movable,
         *["io.drover.update.order=start-first"] * app.overlaps,
+        *["io.drover.image.watch=1s"] * bool(release.watched_tag),
         *filter(None, [release.label]),
     ]
     # A short monitor period makes a deploy cheap, but a crash needs the default to be noticed reliably.

@@ -89,6 +89,14 @@ END
   outside curl -fs -o /dev/null --retry 60 --retry-delay 1 --retry-connrefused "http://$REGISTRY/v2/"
 }
 
+# point_tag TAG VERSION: moves the tag in the registry to that version's image, as a push from CI would.
+point_tag() (
+  set -o pipefail
+  type=application/vnd.docker.distribution.manifest.v2+json manifests=http://$REGISTRY/v2/app/manifests
+  outside curl -fsS -H "Accept: $type" "$manifests/$2" |
+    outside curl -fsS -X PUT -H "Content-Type: $type" --data-binary @- "$manifests/$1"
+)
+
 # The repositories are the applications' directories. The certificate is $WORK/ca.pem.
 start_git_server() {
   # shellcheck disable=SC2016  # for the inner shell
