@@ -123,6 +123,24 @@ def test_a_dockerfile_starts_from_the_image_of_another_service(one, git, build_o
         assert run_in(one, "shop_app", "cat /version") == run_in(one, "shop_worker", "cat /version") == version
 
 
+def test_a_directory_warns_of_a_stale_base_and_names_the_remedy(one, tmp_path):
+    def files(version, build):
+        return write(tmp_path, {"compose.yaml": f"""services:
+  base: {{build: base, deploy: {{replicas: 0}}}}
+  app: {{build: {build}, init: true, command: sleep 1d, deploy: {QUICK}}}""",
+                                "base/Dockerfile": f"FROM busybox\nRUN echo {version} >/version",
+                                "app/Dockerfile": "FROM shop-base"})
+
+    one.docker("tag", "busybox", "shop-base")  # as an earlier `docker compose build` leaves it
+    try:
+        warning = deploy(one, "shop", cwd=files(1, "app"))[1]
+    finally:
+        one.docker("rmi", "shop-base")
+    assert "does not update the image shop-base" in warning and "additional context service:base" in warning
+    err = deploy(one, "shop", cwd=files(2, "{context: app, additional_contexts: {shop-base: 'service:base'}}"))[1]
+    assert "does not update" not in err and run_in(one, "shop_app", "cat /version") == "2"
+
+
 def test_a_build_secret_reaches_no_log_layer_or_plan(cluster, git):
     one = cluster[0]
     one.docker("secret", "create", "token", "-", input=SECRET.encode())
