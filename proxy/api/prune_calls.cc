@@ -1,5 +1,6 @@
 #include "proxy/api/prune_calls.h"
 
+#include <algorithm>
 #include <ctime>
 
 #include "base/api_error.h"
@@ -18,12 +19,25 @@
 namespace proxy {
 namespace {
 
+constexpr base::milliseconds recordsArriveWithin(10'000), checkRecordsEvery(50);
+
 // An engine knows neither locks nor protected objects.
 bool isLeftToEngines(const Exchange& exchange, bool hasLocked) {
   return exchange.principal.isAdmin() && (!hasLocked || liftsProtection(exchange));
 }
 
 }  // namespace
+
+// Just after a start, the records do not show what is locked or needed.
+base::Task<bool> PruneCalls::awaitRecords() const {
+  const base::Time deadline = parts_.loop.now() + recordsArriveWithin;
+  const auto isMissing = [](const cluster::Node& node) { return node.up && !node.complete; };
+  while (parts_.nodes.clustered() && std::ranges::any_of(parts_.nodes.nodes(), isMissing)) {
+    if (parts_.loop.now() >= deadline) co_return false;
+    co_await base::sleepFor(parts_.loop, checkRecordsEvery);
+  }
+  co_return true;
+}
 
 // An update prepares a container long before it starts it. After a restart of all nodes, only its
 // container shows that a global job must not run again.
@@ -40,14 +54,16 @@ std::set<std::string> PruneCalls::tasksThatNeedContainers() const {
 }
 
 base::Task<> PruneCalls::containers(Exchange& exchange, RouteMatch match) {
-  bool hasLocked = !tasksThatNeedContainers().empty();
+  const bool hasRecords = co_await awaitRecords();
+  bool hasLocked = !hasRecords || !tasksThatNeedContainers().empty();
   for (const cluster::Node& node : parts_.nodes.nodes()) {
     for (const auto& [id, entry] : parts_.index.of(node.id))
       hasLocked =
           hasLocked || catalog::findLabel(entry->second.labels, docker::protectionMarkLabel);
   }
-  return isLeftToEngines(exchange, hasLocked) ? parts_.all.prune(exchange, match, "containers")
-                                              : pruneUnlocked(exchange, match, "containers");
+  if (isLeftToEngines(exchange, hasLocked))
+    co_return co_await parts_.all.prune(exchange, match, "containers");
+  co_await pruneUnlocked(exchange, match, "containers");
 }
 
 std::set<std::string> PruneCalls::volumesOfServices() const {
@@ -58,7 +74,8 @@ std::set<std::string> PruneCalls::volumesOfServices() const {
 }
 
 base::Task<> PruneCalls::volumes(Exchange& exchange, RouteMatch match) {
-  bool hasLocked = !volumesOfServices().empty();
+  const bool hasRecords = co_await awaitRecords();
+  bool hasLocked = !hasRecords || !volumesOfServices().empty();
   for (const cluster::Node& node : parts_.nodes.nodes()) {
     parts_.records.eachOf(node.id, catalog::volumeKind.prefix,
                           [&](const auto&, const cluster::Record& record) {
@@ -66,8 +83,9 @@ base::Task<> PruneCalls::volumes(Exchange& exchange, RouteMatch match) {
                             hasLocked = hasLocked || (facts && facts->isLocked);
                           });
   }
-  return isLeftToEngines(exchange, hasLocked) ? parts_.all.prune(exchange, match, "volumes")
-                                              : pruneUnlocked(exchange, match, "volumes");
+  if (isLeftToEngines(exchange, hasLocked))
+    co_return co_await parts_.all.prune(exchange, match, "volumes");
+  co_await pruneUnlocked(exchange, match, "volumes");
 }
 
 PruneCalls::Query PruneCalls::readQuery(const Exchange& exchange, const RouteMatch& match,
@@ -90,12 +108,18 @@ PruneCalls::Query PruneCalls::readQuery(const Exchange& exchange, const RouteMat
 
 // An engine knows only its own containers, and would delete the image of a rollback.
 base::Task<> PruneCalls::images(Exchange& exchange, RouteMatch match) {
+  const bool hasRecords = co_await awaitRecords();
   const cleanup::KeptCopies kept = parts_.neededImages.copiesToKeep();
-  if (kept.empty()) co_return co_await parts_.all.prune(exchange, match, "images");
+  if (hasRecords && kept.empty()) co_return co_await parts_.all.prune(exchange, match, "images");
   Query query = readQuery(exchange, match, "images");
   PrunedImages pruned;
   base::Scope pruning(base::tellFaults(parts_.log, "prune"));
   for (const cluster::Node& node : query.nodes) {
+    if (!node.complete) {
+      parts_.log.warn("node was not pruned",
+                      {{"node", node.name}, {"reason", "it has not reported its images yet"}});
+      continue;
+    }
     query.rules.keptImages = kept.contains(node.id) ? kept.at(node.id) : std::set<std::string>();
     for (const auto& [id, entry] : parts_.index.of(node.id))
       query.rules.keptImages.insert(entry->second.imageId);

@@ -35,6 +35,8 @@ class PruneCalls {
     std::vector<std::string> entries;  // of ImagesDeleted
     uint64_t reclaimed = 0;
   };
+  // Returns false if a node that is up has not published its records in time.
+  base::Task<bool> awaitRecords() const;
   Query readQuery(const Exchange& exchange, const RouteMatch& match, std::string_view kind) const;
   base::Task<> pruneImages(cluster::Node node, PruneRules rules, PrunedImages& pruned);
   std::set<std::string> tasksThatNeedContainers() const;
