@@ -208,6 +208,34 @@ base::Task<> Cleaner::saveLedger() {
   }
 }
 
+// Stacks with the same sources share an image, which outlives the names of the removed stacks.
+base::Task<> Cleaner::removeUnusedNames() {
+  const auto needed = needed_.namesOfServices();
+  const Needs needs = needed_.ofServices();
+  const base::Time now = c_.loop.now();
+  std::map<std::string, base::Time> unused;
+  std::vector<std::string> expired;
+  for (const auto& [content, copy] : needed_.inventory()) {
+    if (copy.node != c_.nodes.self() || !needs.contains(content)) continue;
+    size_t left = copy.tags.size();  // the engine deletes an image with its last tag
+    for (const std::string& tag : copy.tags) {
+      if (!docker::isBuiltImage(tag) || needed.contains(tag)) continue;
+      unused[tag] = unusedNames_.contains(tag) ? unusedNames_.at(tag) : now;
+      if (now - unused[tag] < graceOf(settings_) || left == 1) continue;
+      expired.push_back(tag);
+      left--;
+    }
+  }
+  unusedNames_ = std::move(unused);
+  for (const std::string& tag : expired) {
+    if (needed_.namesOfServices().contains(tag)) continue;
+    base::HttpCall call = catalog::changeCall("DELETE", "/images/" + base::encodeQueryValue(tag));
+    const catalog::NodeReply reply = co_await c_.nodeClient.change(
+        catalog::NodeClient::here(), std::move(call), docker::Effect::containers, "");
+    if (reply.done) c_.log.info("unused name of an image removed", {{"image", tag}});
+  }
+}
+
 // No registry has a built image, so one copy is too few.
 base::Task<> Cleaner::restoreCopies() {
   const Needs needs = needed_.ofServices();
@@ -243,7 +271,10 @@ base::Task<> Cleaner::reconcile() {
     // Images share layers, so their sizes say little.
     if (needsRoom) used = co_await usedPercent();
   }
-  if (settings_.cleanupMode != Mode::off) co_await trimBuildCache();
+  if (settings_.cleanupMode != Mode::off) {
+    co_await removeUnusedNames();
+    co_await trimBuildCache();
+  }
   co_await saveLedger();
   co_await restoreCopies();
 }
@@ -275,7 +306,10 @@ base::Task<std::vector<api::CleanedImage>> Cleaner::runNow(bool isDryRun, bool t
     }
     report.push_back(std::move(line));
   }
-  if (!isDryRun) co_await trimBuildCache();
+  if (!isDryRun) {
+    co_await removeUnusedNames();
+    co_await trimBuildCache();
+  }
   co_return report;
 }
 

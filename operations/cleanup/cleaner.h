@@ -42,6 +42,7 @@ class Cleaner {
   base::Task<> reconcile();
   base::Task<> restoreCopies();
   base::Task<base::Status> remove(Candidate candidate, const CleanupSettings& settings);
+  base::Task<> removeUnusedNames();
   base::Task<> trimBuildCache();
   base::Task<int> usedPercent();
   base::Task<> saveLedger();
@@ -52,6 +53,7 @@ class Cleaner {
   const CleanupSettings& settings_;
   const std::string ledgerPath_;
   Ledger ledger_, saved_;
+  std::map<std::string, base::Time> unusedNames_;  // of built images, and since when
   base::KeyedLock locks_;
   std::vector<std::string> directories_;  // in which the engine stores images
   uint64_t removed_ = 0;

@@ -1,5 +1,6 @@
 #include "operations/cleanup/needed_images.h"
 
+#include "docker/built_image.h"
 #include "docker/image_reference.h"
 #include "workloads/apps/model/json_edit.h"
 #include "workloads/services/spec/sidekicks.h"
@@ -60,10 +61,18 @@ void NeededImages::addReference(const std::string& image, const std::string& rea
   std::vector<std::string> ids = c_.locator.recordedImages(image);
   if (ids.empty()) ids = c_.locator.recordedImages(image.substr(0, image.find('@')));
   for (const std::string& each : ids) needs.emplace(contentOf(each), reason);
+  // A record lists only some names of an image that many stacks share.
+  if (docker::isBuiltImage(image)) needs.emplace(image.substr(image.rfind(':') + 1), reason);
 }
 
 Needs NeededImages::ofServices() const {
   Needs needs;
+  for (const auto& [name, reason] : namesOfServices()) addReference(name, reason, needs);
+  return needs;
+}
+
+std::map<std::string, std::string> NeededImages::namesOfServices() const {
+  std::map<std::string, std::string> names;
   for (const auto& [id, service] : services_.services()) {
     std::set<std::string> images = imagesOfService(service.spec);
     images.merge(imagesOfService(service.previous));
@@ -75,7 +84,7 @@ Needs NeededImages::ofServices() const {
         images.merge(imagesOfContainerSpec(apps::JsonEdit(each.json)["ContainerSpec"]));
     }
     for (const std::string& each : images)
-      addReference(each, "service " + service.asked.name + " needs it", needs);
+      names.emplace(each, "service " + service.asked.name + " needs it");
   }
   std::map<std::string, std::set<std::string>> stored;
   for (const auto& [name, stack] : stacks_.all()) {
@@ -88,13 +97,12 @@ Needs NeededImages::ofServices() const {
           images.merge(imagesOfService(each.second));
       }
       for (const std::string& each : images)
-        addReference(
-            each, "revision " + std::to_string(revision.number) + " of stack " + name + " needs it",
-            needs);
+        names.emplace(each, "revision " + std::to_string(revision.number) + " of stack " + name +
+                                " needs it");
     }
   }
   revisions_ = std::move(stored);
-  return needs;
+  return names;
 }
 
 Needs NeededImages::ofContainers() const {

@@ -25,6 +25,8 @@ class NeededImages {
   // The images of the current and previous spec of each service, and of each stored revision.
   // Throws base::ApiError while the content of a revision has not arrived.
   Needs ofServices() const;
+  // The same by name, as the specs have it.
+  std::map<std::string, std::string> namesOfServices() const;
   // The images of containers, also on nodes that are down.
   Needs ofContainers() const;
   // The copies that a prune must leave for the services.

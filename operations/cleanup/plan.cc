@@ -11,7 +11,6 @@
 namespace cleanup {
 namespace {
 
-// A create or a deploy may be about to use an image that has just arrived.
 constexpr std::chrono::milliseconds longestGrace = std::chrono::hours(1);
 
 bool isKeptBySetting(const Copy& copy, const std::vector<std::string>& patterns) {
@@ -58,6 +57,11 @@ size_t copiesToKeep(const Copy& copy, const Usage& usage) {
 
 }  // namespace
 
+std::chrono::milliseconds graceOf(const CleanupSettings& settings) {
+  const std::chrono::milliseconds limit = settings.cleanupUnusedFor;
+  return limit.count() > 0 ? std::min(limit, longestGrace) : longestGrace;
+}
+
 Verdict judge(const Copy& copy, const Usage& usage, const Inventory& inventory,
               const CleanupSettings& settings, int64_t now) {
   using enum Verdict::Action;
@@ -80,8 +84,7 @@ Verdict judge(const Copy& copy, const Usage& usage, const Inventory& inventory,
     return {remove, "no revision has it any more"};
   const std::chrono::milliseconds limit = settings.cleanupUnusedFor;
   const std::chrono::seconds unused(now - usage.entry.lastUsed);
-  const std::chrono::milliseconds grace =
-      limit.count() > 0 ? std::min(limit, longestGrace) : longestGrace;
+  const std::chrono::milliseconds grace = graceOf(settings);
   if (unused < grace) return {keep, "it has been used in the last " + base::shortDuration(grace)};
   if ((limit.count() > 0 && unused >= limit) || (isBuilt(copy) && usage.neededBy.empty()))
     verdict.action = remove;

@@ -29,6 +29,10 @@ struct Verdict {
   std::vector<Copy> reliesOn = {};  // these must exist when it is removed
 };
 
+// Returns how long an unused image or name stays, because a create or a deploy may be about to use
+// it.
+std::chrono::milliseconds graceOf(const CleanupSettings& settings);
+
 // `now` is in seconds since 1970.
 Verdict judge(const Copy& copy, const Usage& usage, const Inventory& inventory,
               const CleanupSettings& settings, int64_t now);

@@ -50,8 +50,26 @@ def test_a_prune_spares_the_image_of_a_rollback(cluster):
             one.docker("rm", each)
         two.docker("image", "prune", "--all", "--force")
         assert not one.has_image("unneeded:1")
+        # A process that has just started has no records yet.
+        for node in (one, two):
+            node.stop()
+            node.start()
+            assert node.api.post('/images/prune?filters={"dangling":["false"]}').status == 200
+        assert one.has_image("shop:1")
         one.docker("service", "rollback", "--quiet", "shop")
         assert run_in(one, "shop", "cat /version") == "shop:1"
     finally:
         one.docker("service", "rm", "shop")
         one.docker("rm", *("keeps-busybox" + each.name for each in cluster))
+
+
+def test_a_shared_image_loses_the_names_that_no_service_has(one):
+    kept, unused = (f"drover.invalid/{each}/web:1" for each in ("shop", "shop-preview"))
+    build(one, kept)
+    one.docker("tag", kept, unused)
+    one.docker("service", "create", "--detach", "--no-resolve-image", "--replicas=0", "--name=shared", kept)
+    try:
+        wait_until(lambda: plugin.run(one, "cleanup") and not one.has_image(unused), 30, every=0.5)
+        assert one.has_image(kept)
+    finally:
+        one.docker("service", "rm", "shared")
