@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/fault.h"
+#include "cluster/catalog/unknown_route.h"
 
 namespace cleanup {
 namespace {
@@ -28,7 +29,8 @@ base::Task<> cleanUpNode(catalog::Context& c, Cleaner& cleaner, cluster::Node no
                                  (query.flag("dry-run") ? "?dry-run=1" : "?dry-run=0") +
                                  (query.flag("all") ? "&all=1" : "");
       reply = co_await catalog::postToPeer(c.causality, node, target, "{}", cleanupTimeout);
-      if (reply.status == 404) throw base::ApiError(501, "it runs an earlier release of drover");
+      if (catalog::isUnknownRoute(reply))
+        throw base::ApiError(501, "it runs an earlier release of drover");
       reply.outcome().throwIfFailed();
     }
     for (api::CleanedImage& each :

@@ -4,6 +4,7 @@
 
 #include "base/wall_clock.h"
 #include "cluster/catalog/retiring_name.h"
+#include "cluster/catalog/unknown_route.h"
 #include "labels/update_labels.h"
 #include "workloads/rollouts/copied_files.h"
 
@@ -100,7 +101,7 @@ base::Task<bool> Rollouts::ask(cluster::Node node, Step step) {
   const catalog::NodeReply reply = co_await catalog::postToPeer(
       c_.causality, std::move(node), rolloutRoute, base::encodeJson(step), longestRollout);
   // A node of an earlier release has no rollouts.
-  if (reply.status == 404) co_return false;
+  if (catalog::isUnknownRoute(reply)) co_return false;
   if (!reply.done) catalog::refusalOf(reply).throwIfFailed();
   co_return base::isTrue(base::parseJson(reply.body), "Deferred");
 }
