@@ -468,7 +468,9 @@ base::Task<base::Status> ContainerMove::cleanUp(LeftUnit unit) {
     pair.old = base::text(base::parseJson(its.body), "Id");
     members.push_back(memberOf(std::move(pair)));
     members.back().waiting = waiting;
-    areWell = areWell && isHealthy(mine.body);
+    // An image update that stops first has not shown that its successor is ready.
+    const bool isOnTrial = members.back().stopsFirst && members.back().from.id == to.id;
+    areWell = areWell && !isOnTrial && isHealthy(mine.body);
     isOneStopped = isOneStopped || !conditionIn(its.body).running;
   }
 
