@@ -124,6 +124,37 @@ def test_a_container_that_stops_first_keeps_its_address_and_outlives_a_broken_im
     wait_until(lambda: published(one) == "1 new" and containers(one) == ["shop"], 30, what=lambda: containers(one))
 
 
+def test_an_interrupted_update_that_stops_first_keeps_the_old_container(cluster, compose, tmp_path):
+    one = cluster[0]
+    image = f"{one.host.address}:5000/interrupted:1"
+    push(one, image, "old")
+    lines = SHOP.replace("update.order: start-first", "image.watch: 1s").splitlines()
+    write(tmp_path, {"compose.yaml": "\n".join(each for each in lines if "healthcheck" not in each)})
+    assert compose(one, "up", "--wait", VERSION="1", IMAGE=image).returncode == 0
+    old = one.docker("inspect", "--format={{.Id}}", "shop")
+    push(one, image, "never listens; rm /bin/httpd; echo 'sleep 1d' >/bin/httpd; chmod +x /bin/httpd; echo")
+    wait_until(lambda: one.docker("ps", "--quiet", "--filter=name=shop.moving"), 60)
+    for node in cluster:
+        node.stop()
+    for node in cluster:
+        node.start()
+    wait_until(lambda: any("cleaned up after an interrupted move" in each.log() for each in cluster), 120)
+    assert any(each.has(old) for each in cluster)
+
+
+def test_a_build_that_was_not_pushed_is_not_undone(cluster, compose, tmp_path):
+    one = cluster[0]
+    variables = {"VERSION": "1", "IMAGE": f"{one.host.address}:5000/fixed:1"}
+    push(one, variables["IMAGE"], "old")
+    write(tmp_path, {"compose.yaml": SHOP + "      io.drover.image.watch: 1s\n    build: .\n",
+                     "Dockerfile": "FROM busybox\nRUN echo hotfix >/built"})
+    assert compose(one, "up", "--wait", "--build", **variables).returncode == 0
+    wait_until(lambda: any("keeps the image that Compose has built" in each.log() for each in cluster), 60)
+    assert compose(one, "up", "--wait", **variables).returncode == 0 and published(one) == "1 hotfix"
+    push(one, variables["IMAGE"], "after-the-hotfix")
+    wait_until(lambda: published(one) == "1 after-the-hotfix" and containers(one) == ["shop"], 60)
+
+
 def test_a_container_with_an_inline_config_is_left_to_compose(cluster, compose, tmp_path):
     one = cluster[0]
     image = f"{one.host.address}:5000/configured:1"

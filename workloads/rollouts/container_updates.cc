@@ -6,6 +6,7 @@
 #include "cluster/catalog/container_spec.h"
 #include "cluster/catalog/retiring_name.h"
 #include "docker/image_pull.h"
+#include "docker/status_text.h"
 #include "labels/update_labels.h"
 #include "workloads/rollouts/copied_files.h"
 #include "workloads/rollouts/updated_spec.h"
@@ -95,7 +96,20 @@ base::Task<> ContainerUpdates::apply(Watcher watcher, std::string digest) {
     handled_[watcher.id] = digest;
     co_return;
   }
-  const std::string imageId = co_await pull(*node, image, digest);
+  const std::string objection =
+      co_await orchestrator_.localCreate.trust().whyReplacesBuild(image + "@" + digest, "", true);
+  if (!objection.empty()) throw base::ApiError(409, objection);
+  const std::string pinned = watcher.image.repository() + "@" + digest;
+  const bool isOlder = co_await predatesBuild(*node, running, pinned);
+  if (isOlder) {
+    notify_("image-available", "container " + name +
+                                   " keeps the image that Compose has built, because " + image +
+                                   "@" + digest + " is older");
+    handled_[watcher.id] = digest;
+    co_return;
+  }
+  const std::string pulled = co_await pull(*node, image);
+  const std::string imageId(base::text(base::parseJson(pulled), "Id"));
   const bool isCurrent = isRunning(imageId);
   base::Status replaced;
   if (!isCurrent) replaced = co_await replace(*node, watcher.id, imageId);
@@ -113,11 +127,21 @@ base::Task<> ContainerUpdates::apply(Watcher watcher, std::string digest) {
                                image + "@" + digest + " has failed: " + replaced.why());
 }
 
-base::Task<std::string> ContainerUpdates::pull(cluster::Node node, std::string image,
-                                               std::string digest) {
+// A build that was not pushed must not be undone. A pull by digest leaves the tag with that build.
+base::Task<bool> ContainerUpdates::predatesBuild(cluster::Node node, std::string running,
+                                                 std::string pinned) {
+  const catalog::NodeReply own = co_await c_.nodeClient.get(node, "/images/" + running + "/json");
+  if (own.status == 0) throw base::ApiError(503, "cannot inspect image " + running);
+  const rapidjson::Document json = base::parseJson(own.body);
+  if (!base::textMap(base::child(json, "Config"), "Labels").contains("com.docker.compose.service"))
+    co_return false;
+  const std::string other = co_await pull(node, pinned);
+  co_return docker::parseTime(base::text(base::parseJson(other), "Created")) <
+      docker::parseTime(base::text(json, "Created"));
+}
+
+base::Task<std::string> ContainerUpdates::pull(cluster::Node node, std::string image) {
   orchestrator::ImageTrust& trust = orchestrator_.localCreate.trust();
-  const std::string objection = co_await trust.whyReplacesBuild(image + "@" + digest, "", true);
-  if (!objection.empty()) throw base::ApiError(409, objection);
   base::HttpCall call = docker::pullCall(image, trust.pullHeaders(image, ""));
   catalog::NodeReply reply =
       co_await c_.nodeClient.change(node, std::move(call), docker::Effect::containers, "");
@@ -128,7 +152,7 @@ base::Task<std::string> ContainerUpdates::pull(cluster::Node node, std::string i
   co_await orchestrator_.images.reportPull(image, node);
   std::vector<cluster::Node> nodes{node};
   co_await orchestrator_.catchUp.with(std::move(nodes));
-  co_return std::string(base::text(base::parseJson(reply.body), "Id"));
+  co_return std::move(reply.body);
 }
 
 base::Task<base::Status> ContainerUpdates::replace(cluster::Node node, std::string container,

@@ -22,8 +22,10 @@ class ContainerUpdates {
   using Watcher = services::ImagePoller::Watcher;
   std::vector<Watcher> watchers();
   base::Task<> apply(Watcher watcher, std::string digest);
-  // Returns the ID of the image on that node.
-  base::Task<std::string> pull(cluster::Node node, std::string image, std::string digest);
+  // Returns whether Compose has built the image `running` later than the registry's was built.
+  base::Task<bool> predatesBuild(cluster::Node node, std::string running, std::string pinned);
+  // Returns the inspection of the image on that node.
+  base::Task<std::string> pull(cluster::Node node, std::string image);
   base::Task<base::Status> replace(cluster::Node node, std::string container, std::string imageId);
   base::Task<base::Status> awaitReady(cluster::Node node, std::string predecessor,
                                       std::string successor);
