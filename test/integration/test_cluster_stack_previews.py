@@ -73,6 +73,18 @@ def test_a_preview_follows_its_branch_and_goes_with_it(cluster, git):
     assert run_in(one, "shop_app", "ls /data") == "orders"
 
 
+def test_a_preview_is_removed_after_its_own_revisions_were_dropped(one, git):
+    plugin.run(one, "stack", "preview", "enable", "shop", "--set=HOST={name}.example")
+    git.git("shop", "checkout", "-b", "old")
+    for text in ("first", "second"):
+        git.commit("shop", site(text))
+        name = plugin.run(one, "stack", "preview", "add", "shop", "--ref=old", timeout=180)[0].split()[-1]
+    for _ in range(10):  # as many as a stack keeps
+        plugin.run(one, "stack", "rollback", name, timeout=180)
+    plugin.run(one, "stack", "preview", "rm", "--force", "shop", "--ref=old", timeout=180)
+    assert name not in one.docker("service", "ls") + one.docker("volume", "ls")
+
+
 def test_a_preview_cannot_take_the_data_or_the_host_name_of_production(one, git):
     plugin.run(one, "stack", "preview", "enable", "shop")
     git.git("shop", "checkout", "-b", "greedy")

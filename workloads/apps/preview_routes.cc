@@ -1,5 +1,7 @@
 #include "workloads/apps/preview_routes.h"
 
+#include <utility>
+
 #include "base/duration.h"
 #include "base/wall_clock.h"
 #include "workloads/apps/module.h"
@@ -131,7 +133,9 @@ base::Task<api::Preview> addPreview(Module& m, const catalog::ApiRequest& reques
       throw base::ApiError(409,
                            "stack " + set.stack + " has its maximum of " + std::to_string(set.max) +
                                " previews; remove one, or enable them again with a higher --max");
-    (own ? *own : set.previews.emplace_back()) = added;
+    Preview& entry = own ? *own : set.previews.emplace_back();
+    const std::string stackId = std::exchange(entry, added).stackId;
+    entry.stackId = stackId;
     set.refreshes++;
   };
   co_await m.previews.update(id, change);

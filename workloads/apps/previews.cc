@@ -190,6 +190,8 @@ base::Task<> Previews::deploy(std::string id, PreviewSet set, Preview preview) {
   bool isNews = false;
   const std::function<void(PreviewSet&)> record = [&](PreviewSet& now) {
     Preview* own = now.find(preview.ref);
+    if (own && stacks_.find(stack) && isOwnStack(set, preview))
+      own->stackId = stacks_.get(stack).id;
     if (!own || own->state != "waiting" || own->commit != preview.commit ||
         now.variables != set.variables)
       return;
@@ -210,7 +212,9 @@ bool Previews::isOwnStack(const PreviewSet& set, const Preview& preview) const {
   const std::string name = set.stackOf(preview.ref);
   const Stack* stack = stacks_.find(name);
   if (!stack) return stacks_.services(name).empty() || preview.state == "removing";
-  return std::ranges::count(stack->revisions, "preview of " + preview.ref, &Revision::message) > 0;
+  // The ID is recorded after the first deploy, whose revision is dropped in time.
+  return stack->id == preview.stackId ||
+         std::ranges::count(stack->revisions, "preview of " + preview.ref, &Revision::message) > 0;
 }
 
 base::Task<> Previews::removeVolumes(std::string stack) {

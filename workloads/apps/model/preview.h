@@ -22,13 +22,14 @@ struct Preview {
   int64_t updatedAt = 0;  // when its commit was first seen, in seconds since 1970
   bool isManual = false;
   std::vector<std::string> warnings = {};  // of its last deploy
+  std::string stackId = {};
 
   bool operator==(const Preview&) const = default;
   bool exists() const { return state != "removed"; }
   void fields(base::Fields& f) {
     f("Ref", ref)("Commit", commit)("State", state)("Error", error)("UpdatedAt", updatedAt)(
         "Manual", isManual);
-    f("Warnings", warnings);
+    f("Warnings", warnings)("StackID", stackId);
   }
 };
 
