@@ -1,6 +1,7 @@
 """Only the layers that a node lacks are sent to it, between every pair of image stores."""
 
 import os
+import subprocess
 
 import pytest
 
@@ -32,6 +33,19 @@ def check_is_complete(node, image, word):
     node.direct.docker("image", "prune", "--force")
     node.direct.docker("load", input=archive)
     assert node.direct.docker("run", "--rm", image) == word
+
+
+def test_a_full_disk_is_named(cluster, tmp_path):
+    target, source, _ = cluster
+    build_base(source, "large:1", tmp_path)
+    # The classic store unpacks an archive there.
+    directory = target.direct.docker("info", "--format={{.DockerRootDir}}") + "/tmp"
+    subprocess.run([*target.front, "mount", "-t", "tmpfs", "-o", "size=64k", "tmpfs", directory], check=True)
+    try:
+        refused = source.cli("create", f"--label=io.drover.node={target.name}", "large:1", "true")
+    finally:
+        subprocess.run([*target.front, "umount", directory], check=True)
+    assert refused.returncode != 0 and "no space left on device" in refused.stderr.decode()
 
 
 @pytest.mark.parametrize("store", STORES)

@@ -57,6 +57,12 @@ base::Task<HttpConnectionPtr> beginImageLoad(base::HttpClient& engine) {
   co_return sink;
 }
 
+bool hasLoadEnded(base::HttpConnection& connection) {
+  const std::span<char> buffer = connection.stream->loop().scratch();
+  connection.rest.append(buffer.data(), connection.stream->tryRead(buffer).value_or(0));
+  return !connection.rest.empty();
+}
+
 base::Task<> finishImageLoad(base::HttpConnection& connection) {
   co_await connection.readHead(false);
   const int status = connection.reader.head().status();

@@ -21,5 +21,7 @@ base::Task<std::string> nextBodyBytes(base::HttpConnection& connection);
 // The caller writes the archive in chunks, including the last, empty one.
 base::Task<HttpConnectionPtr> beginImageLoad(base::HttpClient& engine);
 base::Task<> finishImageLoad(base::HttpConnection& connection);
+// Returns whether the engine has begun its response, as it does when it rejects an archive early.
+bool hasLoadEnded(base::HttpConnection& connection);
 
 }  // namespace orchestrator

@@ -123,9 +123,14 @@ base::Task<> ImageTransfer::pipe(std::string image, cluster::Node from, Transfer
   const HttpConnectionPtr sink = co_await beginImageLoad(engine_);
   const std::string first = source->rest.substr(0, source->reader.feedBody(source->rest));
   source->rest.erase(0, first.size());
-  co_await sink->stream->write(first);
-  base::Transfer copy(*source->stream, *sink->stream);
-  co_await copy.body(source->reader, source->rest);
+  try {
+    co_await sink->stream->write(first);
+    base::Transfer copy(*source->stream, *sink->stream);
+    co_await copy.body(source->reader, source->rest);
+  } catch (const std::exception&) {
+    // The engine's response has the cause, such as a full disk.
+    if (!hasLoadEnded(*sink)) throw;
+  }
   co_await finishImageLoad(*sink);
 }
 
