@@ -103,11 +103,12 @@ def dockerfile(release):
 def compose_file(app, release):
     image = app.built_image if app.is_built else f"${{REGISTRY}}/app:{release.watched_tag or release.image}"
     origin = {"build": "."} if app.builds_from else {"image": image}
-    name = f"${{APP:-{app.name}}}" if app.builds_from == "git" else app.name  # A preview sets APP.
+    name = f"${{APP:-{app.name}}}" if app.builds_from == "git" else app.name  # A preview sets APP and HOST.
+    host = f"${{HOST:-{app.name}.test}}" if app.builds_from == "git" else f"{app.name}.test"
     environment = [f"NAME={name}", f"VERSION={release.variable}", *["CRASH=1"] * release.crashes]
     labels = [
         f"test.application={name}",
-        f"io.drover.lb.{app.name}.host={name}.test",
+        f"io.drover.lb.{app.name}.host={host}",
         # The observer's connections never end, so every update would wait for the whole timeout.
         "io.drover.drain-timeout=1s",
         *["io.drover.rebalance=true"] * app.is_movable,

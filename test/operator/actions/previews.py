@@ -23,7 +23,7 @@ def try_preview(world, app, end, via):
     name, release, entries = f"{app}-preview", next_source(deployment), world.entries(app)
     command = f"on {via} docker drover stack preview"
     write_files(world, deployment.app, release, BRANCH)
-    world.shell.run(f"{command} enable {app} --set APP={name}")
+    world.shell.run(f"{command} enable {app} --set APP={name} --set HOST={name}.test")
     stack = world.shell.run(f"{command} add {app} --ref {BRANCH}").out.split()[-1]
     expected = response_of(replace(deployment.app, name=name), release)
     await_state(world, "version", lambda: world.observer.probe({name: entries})[name],
