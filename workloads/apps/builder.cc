@@ -1,5 +1,6 @@
 #include "workloads/apps/builder.h"
 
+#include <algorithm>
 #include <filesystem>
 #include <fstream>
 #include <sstream>
@@ -9,6 +10,7 @@
 #include "base/offload.h"
 #include "base/private_file.h"
 #include "base/size.h"
+#include "base/text.h"
 #include "workloads/apps/model/json_edit.h"
 #include "workloads/apps/tools/bake.h"
 #include "workloads/apps/tools/git_checkout.h"
@@ -23,6 +25,13 @@ Redaction redactionOfJob(const BuildJob& job) {
   Redaction redaction;
   for (const std::string& each : job.hidden) redaction.add(base::fromBase64(each).value_or(""));
   return redaction;
+}
+
+// A step prints the error itself, shortly before the build ends.
+bool reportsFullDisk(std::string_view output) {
+  constexpr size_t searchedBytes = 8'192;
+  output.remove_prefix(output.size() - std::min(output.size(), searchedBytes));
+  return base::lowered(output).find("no space left on device") != std::string::npos;
 }
 
 // Blocks.
@@ -128,7 +137,7 @@ base::Task<> Builder::execute(Run& run) {
     result = {503, error.what()};
   }
   // Another node may have room, and the commit is not at fault.
-  if (result.why().find("no space left on device") != std::string::npos)
+  if (!result.ok() && reportsFullDisk(run.output.encode() + result.why()))
     result = {507, result.why()};
   const auto finish = [&](std::optional<StackBuild>& build) {
     if (!build || !build->isRunning() || build->builder.node != c_.nodes.self().text())
