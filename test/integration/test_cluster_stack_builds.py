@@ -194,6 +194,24 @@ def test_a_hung_build_ends_and_a_newer_commit_cancels_it(cluster, git):
     assert run_in(one, "shop_app", "cat /version") == "4"
 
 
+def test_a_commit_whose_step_found_no_space_is_tried_again(one, git):
+    git.commit("full", project(1))
+    deploy(one, "shop", "--git", git.url("full"), "--ca", git.ca, "--poll=5s")
+    git.commit("full", project(2, "RUN cp /version /dev/full"))
+    wait_until(lambda: [each["State"] for each in builds(one)].count("failed") >= 2, 90, what=lambda: builds(one))
+
+
+def test_a_node_that_has_just_restarted_takes_no_other_for_lost(cluster, git, build_on):
+    for number, node in enumerate(cluster):
+        other = cluster[number - 1]
+        build_on(other)
+        node.stop()
+        node.start()
+        git.commit("restarted", project(number, "RUN sleep 2"))
+        deploy(other, "shop", *from_git(git, "restarted"))
+    assert [each["State"] for each in builds(cluster[0])[:3]] == ["succeeded"] * 3
+
+
 def test_a_lost_builder_loses_no_image_and_no_commit(cluster, git, build_on):
     one, two, _ = cluster
     build_on(two)

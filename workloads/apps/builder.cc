@@ -51,6 +51,12 @@ NodeSession sessionOf(const cluster::Nodes& nodes, std::string_view node) {
   return {};
 }
 
+bool isAlive(const cluster::Nodes& nodes, const NodeSession& process) {
+  const NodeSession known = sessionOf(nodes, process.node);
+  // A node that has joined or restarted knows the session of another one only after some time.
+  return !known.node.empty() && (known.session == 0 || known == process);
+}
+
 Builder::Builder(catalog::Context& c, Git& git, BuiltImages& images, const StackSettings& settings,
                  const std::string& stateDir)
     : c_(c),

@@ -18,6 +18,8 @@ namespace apps {
 
 // Returns an empty session for a node that is down or gone.
 NodeSession sessionOf(const cluster::Nodes& nodes, std::string_view node);
+// Returns false if that node is down, or its droverd is known to have restarted.
+bool isAlive(const cluster::Nodes& nodes, const NodeSession& process);
 
 class Builder {
  public:

@@ -105,8 +105,7 @@ base::Task<StackBuild> Builds::awaitEnd(std::string id) {
     std::optional<StackBuild> build = c_.store.get(buildKind, id);
     if (!build) throw base::ApiError(buildCanceledStatus, "the build was removed");
     const NodeSession& builder = build->builder;
-    if (!build->isRunning() ||
-        (!builder.node.empty() && sessionOf(c_.nodes, builder.node) != builder))
+    if (!build->isRunning() || (!builder.node.empty() && !isAlive(c_.nodes, builder)))
       co_return std::move(*build);
   }
 }
@@ -195,7 +194,7 @@ base::Task<> Builds::reconcile() {
     for (size_t i = 0; i < builds.size(); i++) {
       const StackBuild& build = builds[i];
       if (build.isRunning()) {
-        if (sessionOf(c_.nodes, build.requester.node) == build.requester) continue;
+        if (isAlive(c_.nodes, build.requester)) continue;
         co_await end(build.id, "interrupted", 503,
                      "the node that was deploying the commit was lost");
         onInterrupted_(name);
