@@ -97,6 +97,10 @@ constexpr Key keyTable[] = {
      "Set by `docker drover container clone`. The clone has the routes of the original, and "
      "receives no requests until it is given a weight.",
      readElsewhere},
+    {drover, containerLabel, "io.drover.preview", Target::none, "stack name",
+     "Set on the tasks of a [preview](../guides/builds.md#previews). The container is refused if "
+     "its image would add routes or labels of drover.",
+     readElsewhere},
     {drover, containerLabel, "io.drover.host-config", Target::request, "JSON object",
      "For a service's containers: HostConfig fields that the service API lacks, such as "
      "`{\"Privileged\":true}`, `Devices`, `ShmSize`, `PidMode`.",

@@ -1,5 +1,8 @@
 """Stacks that are deployed for the branches of a repository."""
 
+import json
+import re
+
 import pytest
 from harness import plugin
 from harness.cluster import clustered
@@ -99,3 +102,39 @@ def test_a_preview_cannot_take_the_data_or_the_host_name_of_production(one, git)
     git.commit("shop", site("greedy") | {"Dockerfile": "# syntax=own/frontend\nFROM busybox"})
     assert "no other syntax" in plugin.error(one, "stack", "preview", "add", "shop", "--ref=greedy", timeout=180)
     assert answering(one, "shop.example") == "production"
+
+
+def test_a_preview_neither_reaches_nor_joins_a_traefik_service_of_production(one, git):
+    def routed(text, router, *more):
+        labels = [f"traefik.http.routers.{router}.rule=Host(`${{HOST:-shop.example}}`)",
+                  f"traefik.http.routers.{router}.service=shop", *more]
+        files = site(text)
+        return files | {"compose.yaml": re.sub(r"labels: .*", f"labels: {json.dumps(labels)}", files["compose.yaml"])}
+
+    port = "traefik.http.services.shop.loadbalancer.server.port=80"
+    git.commit("shop", routed("production", "shop", port))
+    plugin.run(one, "stack", "sync", "shop", timeout=180)
+    plugin.run(one, "stack", "preview", "enable", "shop", "--set=HOST={name}.example")
+    git.git("shop", "checkout", "-b", "next")
+    add = "stack", "preview", "add", "shop", "--ref=next"
+    git.commit("shop", routed("next", "other", port.replace("services.shop", "services.other")))
+    assert "do not define" in plugin.error(one, *add, timeout=180)
+    git.commit("shop", routed("next", "other", port))
+    assert "share the Traefik service shop" in plugin.error(one, *add, timeout=180)
+
+    git.commit("shop", routed("next", "shop", port))
+    plugin.run(one, *add, timeout=180)
+    host = await_preview(one, "deployed")["Name"] + ".example"
+    wait_until(lambda: answering(one, host) == "next", 30, what="the preview's host name")
+    assert {(answering(one, host), answering(one, "shop.example")) for _ in range(6)} == {("next", "production")}
+
+
+@pytest.mark.parametrize("line", ["ENV VIRTUAL_HOST=shop.example", "LABEL io.drover.lb.other.host=shop.example"])
+def test_a_preview_takes_no_route_from_its_image(one, git, line):
+    plugin.run(one, "stack", "preview", "enable", "shop", "--set=HOST={name}.example")
+    git.git("shop", "checkout", "-b", "routed")
+    files = site("routed")
+    git.commit("shop", files | {"Dockerfile": files["Dockerfile"] + line})
+    error = plugin.error(one, "stack", "preview", "add", "shop", "--ref=routed", timeout=180)
+    assert line.split()[1].partition("=")[0] + " from its image" in error
+    assert {answering(one, "shop.example") for _ in range(6)} == {"production"}

@@ -2,8 +2,10 @@
 
 #include "base/api_error.h"
 #include "base/text.h"
+#include "labels/preview_label.h"
 #include "labels/storage_labels.h"
 #include "workloads/apps/model/json_edit.h"
+#include "workloads/services/spec/sidekicks.h"
 #include "workloads/services/spec/task_files.h"
 
 namespace apps {
@@ -43,6 +45,10 @@ class PreviewService {
       warnings.push_back(subject_ + ": a preview publishes no ports; give it a route");
     spec_.erase("EndpointSpec.Ports");
     confineHostConfig();
+    const char* path = "TaskTemplate.ContainerSpec.Labels";
+    if (textMembers(given_[path]).contains(std::string(services::sidekicksLabel)))
+      refuseInPreview(subject_, "have sidekicks");
+    spec_.setMember(path, labels::previewLabel, textValue(prefix_.substr(0, prefix_.size() - 1)));
     return spec_.text();
   }
 

@@ -15,6 +15,7 @@
 #include "docker/image_pull.h"
 #include "docker/image_reference.h"
 #include "docker/version.h"
+#include "labels/preview_label.h"
 #include "workloads/orchestrator/create/member_references.h"
 #include "workloads/orchestrator/create/rancher_dns.h"
 #include "workloads/orchestrator/images/image_rules.h"
@@ -25,6 +26,21 @@ namespace {
 constexpr base::milliseconds createTimeout(120'000);
 constexpr base::milliseconds factsWait(1'000);
 constexpr std::string_view severalNetworks = "1.44";  // the API that takes them at once
+
+// `request` must outlive the task.
+base::Task<base::Status> checkPreviewImage(docker::LocalEngine& local,
+                                           const docker::CreateRequest& request) {
+  if (std::ranges::count(request.labels(), labels::previewLabel,
+                         &docker::LabelPairs::value_type::first) == 0)
+    co_return base::Status();
+  base::HttpCall call =
+      base::httpGet("/images/" + base::encodeQueryValue(request.image()) + "/json",
+                    catalog::inspectTimeout, catalog::maxAnswer);
+  const base::HttpReply image = co_await local.engine().call(std::move(call));
+  if (image.status != 200) co_return base::Status(image.status, docker::errorMessage(image.body));
+  const std::string why = whyUnfitForPreview(image.body, request);
+  co_return why.empty() ? base::Status() : base::Status(403, why);
+}
 
 }  // namespace
 
@@ -233,6 +249,8 @@ base::Task<base::HttpReply> LocalCreate::byCheckedImage(const CreateOrder& order
 // hears of it.
 base::Task<base::HttpReply> LocalCreate::byEngineOnAll(const CreateOrder& order,
                                                        EngineRequest asked) {
+  const base::Status fit = co_await checkPreviewImage(local_, asked.request);
+  if (!fit.ok()) co_return refused(fit.code(), fit.why());
   docker::CreateRequest::Endpoints further;
   bool takesOne = docker::isOlderVersion(local_.engineVersion(), severalNetworks);
   if (takesOne && asked.request.endpoints().size() > 1) {

@@ -4,6 +4,7 @@
 
 #include "access/allowlist/inspections.h"
 #include "base/json.h"
+#include "base/text.h"
 #include "docker/asked_image.h"
 #include "docker/image_reference.h"
 #include "docker/protection.h"
@@ -92,6 +93,28 @@ std::map<std::string, std::string> inheritedLabels(std::string_view inspection,
   for (const auto& each : request.labels()) inherited.erase(each.first);
   inherited.erase(docker::protectedTaskLabel);  // it counts only in a request
   return inherited;
+}
+
+std::string whyUnfitForPreview(std::string_view inspection, const docker::CreateRequest& request) {
+  const auto refusal = [](const std::string& what) {
+    return "a preview cannot take the " + what +
+           " from its image, because it must stay apart from production; set it in the Compose "
+           "file";
+  };
+  for (const auto& each : inheritedLabels(inspection, request)) {
+    const std::string key = base::lowered(each.first);
+    if (key.starts_with("traefik.") || key.starts_with("io.rancher.") ||
+        (key.starts_with("io.drover.") && !key.starts_with("io.drover.health.")))
+      return refusal("label " + each.first);
+  }
+  const auto nameOf = [](const std::string& each) { return each.substr(0, each.find('=')); };
+  const std::vector<std::string> given = request.env();
+  for (const std::string& each :
+       base::texts(base::child(base::parseJson(inspection), "Config"), "Env")) {
+    if (each.starts_with("VIRTUAL_HOST") && std::ranges::count(given, nameOf(each), nameOf) == 0)
+      return refusal("variable " + nameOf(each));
+  }
+  return {};
 }
 
 }  // namespace orchestrator

@@ -43,4 +43,8 @@ void useKnownImageId(docker::CreateRequest& request, const std::string& id);
 std::map<std::string, std::string> inheritedLabels(std::string_view inspection,
                                                    const docker::CreateRequest& request);
 
+// A preview's files are checked when it is deployed, but its image is not known then. Returns why
+// the container must not inherit from this image, or an empty string.
+std::string whyUnfitForPreview(std::string_view inspection, const docker::CreateRequest& request);
+
 }  // namespace orchestrator
