@@ -41,15 +41,18 @@ base::Task<OpenPorts> probePorts(base::Loop& loop, std::string id, std::string i
   co_return open;
 }
 
-// A published port may be unused, as that of a debugger is. Returns 0 if no port is missing.
-uint16_t missingPort(const OpenPorts& own, const OpenPorts& before) {
+// A published port may be unused, as that of a debugger is. A predecessor that was stopped is
+// assumed to have used one. Returns 0 if no port is missing.
+uint16_t missingPort(const OpenPorts& own, const OpenPorts& before, bool isStopped) {
   for (const auto& [port, isOpen] : own) {
     if (!isOpen && before.contains(port) && before.at(port)) return port;
   }
   const auto hasOpenPort = [](const OpenPorts& all) {
     return std::ranges::any_of(all, [](const auto& each) { return each.second; });
   };
-  return !own.empty() && !hasOpenPort(own) && hasOpenPort(before) ? own.begin()->first : 0;
+  return !own.empty() && !hasOpenPort(own) && (isStopped || hasOpenPort(before))
+             ? own.begin()->first
+             : 0;
 }
 
 // The engine does not know the verdict on a container that the nodes check.
@@ -97,7 +100,9 @@ base::Task<Readiness> checkReadiness(catalog::Context& c, std::string container,
     const catalog::NodeReply earlier = co_await c.nodeClient.inspect(here, predecessor);
     const OpenPorts before = co_await probePorts(c.loop, predecessor, earlier.body);
     const OpenPorts now = co_await probePorts(c.loop, container, found.body);
-    const uint16_t port = missingPort(now, before);
+    const bool isStopped =
+        !base::isTrue(base::child(base::parseJson(earlier.body), "State"), "Running");
+    const uint16_t port = missingPort(now, before, isStopped);
     if (port == 0) co_return Readiness{ready};
     why = "accepts no connections on port " + std::to_string(port);
   }
