@@ -122,24 +122,28 @@ def test_a_container_that_stops_first_keeps_its_address_and_outlives_a_broken_im
     push(one, image, "broken >/w; echo")
     wait_until(lambda: any("the new container exited" in each.log() for each in cluster), 60)
     wait_until(lambda: published(one) == "1 new" and containers(one) == ["shop"], 30, what=lambda: containers(one))
+    assert compose(one, "up", "--wait", VERSION="1", IMAGE=image).returncode == 0 and published(one) == "1 new"
 
 
-def test_an_interrupted_update_that_stops_first_keeps_the_old_container(cluster, compose, tmp_path):
+def test_an_image_that_never_listens_replaces_no_container_even_after_a_restart(cluster, compose, tmp_path):
     one = cluster[0]
     image = f"{one.host.address}:5000/interrupted:1"
     push(one, image, "old")
     lines = SHOP.replace("update.order: start-first", "image.watch: 1s").splitlines()
+    lines.append("      io.drover.update.deadline: 15s")
     write(tmp_path, {"compose.yaml": "\n".join(each for each in lines if "healthcheck" not in each)})
     assert compose(one, "up", "--wait", VERSION="1", IMAGE=image).returncode == 0
     old = one.docker("inspect", "--format={{.Id}}", "shop")
-    push(one, image, "never listens; rm /bin/httpd; echo 'sleep 1d' >/bin/httpd; chmod +x /bin/httpd; echo")
+    push(one, image, "; mkfifo /built #")  # The container waits for that file, and never starts its server.
     wait_until(lambda: one.docker("ps", "--quiet", "--filter=name=shop.moving"), 60)
     for node in cluster:
         node.stop()
     for node in cluster:
         node.start()
     wait_until(lambda: any("cleaned up after an interrupted move" in each.log() for each in cluster), 120)
-    assert any(each.has(old) for each in cluster)
+    wait_until(lambda: any("accepts no connections on port 80" in each.log() for each in cluster), 120)
+    wait_until(lambda: published(one) == "1 old" and containers(one) == ["shop"], 30, what=lambda: containers(one))
+    assert one.docker("inspect", "--format={{.Id}}", "shop") == old
 
 
 def test_a_build_that_was_not_pushed_is_not_undone(cluster, compose, tmp_path):
@@ -153,6 +157,27 @@ def test_a_build_that_was_not_pushed_is_not_undone(cluster, compose, tmp_path):
     assert compose(one, "up", "--wait", **variables).returncode == 0 and published(one) == "1 hotfix"
     push(one, variables["IMAGE"], "after-the-hotfix")
     wait_until(lambda: published(one) == "1 after-the-hotfix" and containers(one) == ["shop"], 60)
+
+
+@pytest.mark.parametrize("number", range(2), ids=["classic", "containerd"])
+def test_a_tag_that_moves_back_is_followed(cluster, compose, tmp_path, number):
+    one = cluster[0]
+    image = f"{one.host.address}:5000/reverted:{number}"
+    for text in ("first", "second"):  # as Compose labels the images that it builds in CI
+        push(one, image + text, f"{text} >/built\nLABEL com.docker.compose.service=web\nRUN echo {text}")
+
+    def point_at(text):
+        one.direct.docker("pull", image + text)
+        one.direct.docker("tag", image + text, image)
+        one.direct.docker("push", image)
+        one.direct.docker("rmi", image + text, image)
+
+    point_at("second")
+    more = f"      io.drover.image.watch: 1s\n      io.drover.node: {cluster[number].name}\n"
+    write(tmp_path, {"compose.yaml": SHOP + more})
+    assert compose(one, "up", "--wait", VERSION="1", IMAGE=image).returncode == 0
+    point_at("first")
+    wait_until(lambda: published(one) == "1 first" and containers(one) == ["shop"], 60, what=lambda: containers(one))
 
 
 def test_a_container_with_an_inline_config_is_left_to_compose(cluster, compose, tmp_path):

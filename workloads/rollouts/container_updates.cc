@@ -6,6 +6,7 @@
 #include "cluster/catalog/container_spec.h"
 #include "cluster/catalog/retiring_name.h"
 #include "docker/image_pull.h"
+#include "docker/short_id.h"
 #include "docker/status_text.h"
 #include "labels/update_labels.h"
 #include "workloads/rollouts/copied_files.h"
@@ -51,7 +52,7 @@ ContainerUpdates::ContainerUpdates(catalog::Context& c, orchestrator::Module& or
 
 std::vector<ContainerUpdates::Watcher> ContainerUpdates::watchers() {
   std::vector<Watcher> all;
-  std::set<std::string> services;
+  std::set<std::string> services, replaced;
   for (const cluster::Node& node : c_.nodes.nodes()) {
     for (const auto& [id, entry] : c_.index.of(node.id)) {
       const catalog::ContainerFacts& facts = entry->second;
@@ -67,13 +68,21 @@ std::vector<ContainerUpdates::Watcher> ContainerUpdates::watchers() {
         continue;
       if (image->tag.empty()) image->tag = "latest";
       services.insert(labels::identityOf(own).fullService());
-      const bool isBusy = !node.up || facts.state != "running" || catalog::isRetiring(id, facts) ||
-                          catalog::parseMovingName(facts.names.front());
+      const std::optional<catalog::MovingName> moving =
+          catalog::parseMovingName(facts.names.front());
+      if (moving) replaced.insert(moving->shortId);
+      const bool isBusy =
+          !node.up || facts.state != "running" || catalog::isRetiring(id, facts) || moving;
       all.push_back({entry->first, std::move(*image), "", interval, isBusy});
     }
   }
+  // An earlier leader may have left a successor, which is removed in time.
+  for (Watcher& each : all)
+    each.isBusy = each.isBusy || replaced.contains(std::string(docker::shortId(each.id)));
   std::erase_if(handled_, [this](const auto& each) { return !c_.index.find(each.first).entry; });
-  std::erase_if(failed_, [&](const auto& each) { return !services.contains(each.first); });
+  const auto isGone = [&services](const auto& each) { return !services.contains(each.first); };
+  std::erase_if(declined_, isGone);
+  std::erase_if(published_, isGone);
   return all;
 }
 
@@ -87,32 +96,35 @@ base::Task<> ContainerUpdates::apply(Watcher watcher, std::string digest) {
                     running = entry->second.imageId, name = orchestrator::calledName(*entry),
                     image = watcher.image.familiar();
   const auto isRunning = [&](const std::string& id) { return c_.locator.isSameImage(id, running); };
-  if (failed_[service] == digest ||
-      std::ranges::any_of(c_.locator.recordedImages(watcher.image.repository() + "@" + digest),
-                          isRunning))
+  if (std::ranges::any_of(c_.locator.recordedImages(watcher.image.repository() + "@" + digest),
+                          isRunning)) {
+    published_[service] = running;
     co_return;
+  }
+  if (declined_[service] == digest) co_return;
   if (labels::notifiesOfImage(own)) {
     notify_("image-available", "container " + name + " can be updated to " + image + "@" + digest);
-    handled_[watcher.id] = digest;
+    declined_[service] = digest;
     co_return;
   }
   const std::string objection =
       co_await orchestrator_.localCreate.trust().whyReplacesBuild(image + "@" + digest, "", true);
   if (!objection.empty()) throw base::ApiError(409, objection);
   const std::string pinned = watcher.image.repository() + "@" + digest;
-  const bool isOlder = co_await predatesBuild(*node, running, pinned);
+  bool isOlder = false;
+  if (!isRunning(published_[service])) isOlder = co_await predatesBuild(*node, running, pinned);
   if (isOlder) {
     notify_("image-available", "container " + name +
                                    " keeps the image that Compose has built, because " + image +
                                    "@" + digest + " is older");
-    handled_[watcher.id] = digest;
+    declined_[service] = digest;
     co_return;
   }
   const std::string pulled = co_await pull(*node, image);
   const std::string imageId(base::text(base::parseJson(pulled), "Id"));
   const bool isCurrent = isRunning(imageId);
   base::Status replaced;
-  if (!isCurrent) replaced = co_await replace(*node, watcher.id, imageId);
+  if (!isCurrent) replaced = co_await replace(*node, watcher, imageId);
   handled_[watcher.id] = digest;
   if (isCurrent) co_return;
   if (replaced.ok()) {
@@ -120,7 +132,7 @@ base::Task<> ContainerUpdates::apply(Watcher watcher, std::string digest) {
                 {{"name", name}, {"image", image + "@" + digest}});
     co_return;
   }
-  failed_[service] = digest;
+  declined_[service] = digest;
   c_.log.warn("failed to update a container to a new image",
               {{"name", name}, {"reason", replaced.why()}});
   notify_("deploy-failed", "container " + name + " keeps its image, because its update to " +
@@ -134,6 +146,10 @@ base::Task<bool> ContainerUpdates::predatesBuild(cluster::Node node, std::string
   if (own.status == 0) throw base::ApiError(503, "cannot inspect image " + running);
   const rapidjson::Document json = base::parseJson(own.body);
   if (!base::textMap(base::child(json, "Config"), "Labels").contains("com.docker.compose.service"))
+    co_return false;
+  // A push or a pull leaves a digest. The containerd store lists the ID as one in any case.
+  if (std::ranges::any_of(base::texts(json, "RepoDigests"),
+                          [&running](const auto& each) { return !each.ends_with(running); }))
     co_return false;
   const std::string other = co_await pull(node, pinned);
   co_return docker::parseTime(base::text(base::parseJson(other), "Created")) <
@@ -155,8 +171,9 @@ base::Task<std::string> ContainerUpdates::pull(cluster::Node node, std::string i
   co_return std::move(reply.body);
 }
 
-base::Task<base::Status> ContainerUpdates::replace(cluster::Node node, std::string container,
+base::Task<base::Status> ContainerUpdates::replace(cluster::Node node, Watcher watcher,
                                                    std::string imageId) {
+  const std::string& container = watcher.id;
   const std::shared_ptr<void> turn = co_await orchestrator_.relocation.turn();
   const catalog::NodeReply inspected = co_await c_.nodeClient.inspect(node, container);
   const std::string oldImageId(base::text(base::parseJson(inspected.body), "Image"));
@@ -177,7 +194,19 @@ base::Task<base::Status> ContainerUpdates::replace(cluster::Node node, std::stri
   orchestrator::Unit unit{container};
   const base::Result<orchestrator::Unit> moved =
       co_await orchestrator_.moves.run(std::move(unit), node, node, &update);
-  co_return moved.status();
+  if (moved.ok()) co_return base::Status();
+  // The next `docker compose up` would otherwise install the image that has just failed.
+  base::HttpCall tag = catalog::changeCall(
+      "POST", "/images/" + oldImageId +
+                  "/tag?repo=" + base::encodeQueryValue(watcher.image.repository()) +
+                  "&tag=" + base::encodeQueryValue(watcher.image.tag));
+  const catalog::NodeReply tagged =
+      co_await c_.nodeClient.change(node, std::move(tag), docker::Effect::containers, "");
+  std::vector<cluster::Node> nodes{node};
+  co_await orchestrator_.catchUp.with(std::move(nodes));
+  if (tagged.done) co_return moved.status();
+  co_return base::Status::failed(moved.why() +
+                                 "; its tag still means the new image: " + tagged.why());
 }
 
 base::Task<base::Status> ContainerUpdates::awaitReady(cluster::Node node, std::string predecessor,

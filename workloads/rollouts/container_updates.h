@@ -26,7 +26,7 @@ class ContainerUpdates {
   base::Task<bool> predatesBuild(cluster::Node node, std::string running, std::string pinned);
   // Returns the inspection of the image on that node.
   base::Task<std::string> pull(cluster::Node node, std::string image);
-  base::Task<base::Status> replace(cluster::Node node, std::string container, std::string imageId);
+  base::Task<base::Status> replace(cluster::Node node, Watcher watcher, std::string imageId);
   base::Task<base::Status> awaitReady(cluster::Node node, std::string predecessor,
                                       std::string successor);
 
@@ -35,7 +35,9 @@ class ContainerUpdates {
   Rollouts& rollouts_;
   const Notify notify_;
   std::map<std::string, std::string> handled_;  // by container, the last digest that was acted on
-  std::map<std::string, std::string> failed_;   // by Compose's service, likewise
+  // By Compose's service, the last digest that has failed or was only reported.
+  std::map<std::string, std::string> declined_;
+  std::map<std::string, std::string> published_;  // likewise, the last image that the registry had
   services::ImagePoller poller_;
 };
 
