@@ -219,7 +219,8 @@ base::Task<> Cleaner::removeUnusedNames() {
     if (copy.node != c_.nodes.self() || !needs.contains(content)) continue;
     size_t left = copy.tags.size();  // the engine deletes an image with its last tag
     for (const std::string& tag : copy.tags) {
-      if (!docker::isBuiltImage(tag) || needed.contains(tag)) continue;
+      if (!docker::isBuiltImage(tag) || needed.contains(tag) || isKeptName(tag, settings_))
+        continue;
       unused[tag] = unusedNames_.contains(tag) ? unusedNames_.at(tag) : now;
       if (now - unused[tag] < graceOf(settings_) || left == 1) continue;
       expired.push_back(tag);

@@ -13,13 +13,8 @@ namespace {
 
 constexpr std::chrono::milliseconds longestGrace = std::chrono::hours(1);
 
-bool isKeptBySetting(const Copy& copy, const std::vector<std::string>& patterns) {
-  const auto matches = [&patterns](const std::string& name) {
-    return std::ranges::any_of(patterns, [&name](const std::string& each) {
-      return ::fnmatch(each.c_str(), name.c_str(), 0) == 0 ||
-             ::fnmatch(each.c_str(), docker::imageRepository(name).c_str(), 0) == 0;
-    });
-  };
+bool isKeptBySetting(const Copy& copy, const CleanupSettings& settings) {
+  const auto matches = [&settings](const std::string& name) { return isKeptName(name, settings); };
   return std::ranges::any_of(copy.tags, matches) || std::ranges::any_of(copy.digests, matches);
 }
 
@@ -57,6 +52,13 @@ size_t copiesToKeep(const Copy& copy, const Usage& usage) {
 
 }  // namespace
 
+bool isKeptName(const std::string& name, const CleanupSettings& settings) {
+  return std::ranges::any_of(settings.cleanupKeep, [&name](const std::string& each) {
+    return ::fnmatch(each.c_str(), name.c_str(), 0) == 0 ||
+           ::fnmatch(each.c_str(), docker::imageRepository(name).c_str(), 0) == 0;
+  });
+}
+
 std::chrono::milliseconds graceOf(const CleanupSettings& settings) {
   const std::chrono::milliseconds limit = settings.cleanupUnusedFor;
   return limit.count() > 0 ? std::min(limit, longestGrace) : longestGrace;
@@ -66,8 +68,7 @@ Verdict judge(const Copy& copy, const Usage& usage, const Inventory& inventory,
               const CleanupSettings& settings, int64_t now) {
   using enum Verdict::Action;
   if (usage.hasContainer) return {keep, "a container uses it"};
-  if (isKeptBySetting(copy, settings.cleanupKeep))
-    return {keep, "the setting cleanup_keep names it"};
+  if (isKeptBySetting(copy, settings)) return {keep, "the setting cleanup_keep names it"};
   if (settings.cleanupMode != Mode::all && !isManaged(copy, usage.entry))
     return {keep, "a user has pulled, built or tagged it"};
 

@@ -29,6 +29,9 @@ struct Verdict {
   std::vector<Copy> reliesOn = {};  // these must exist when it is removed
 };
 
+// Returns whether the setting cleanup_keep matches the name.
+bool isKeptName(const std::string& name, const CleanupSettings& settings);
+
 // Returns how long an unused image or name stays, because a create or a deploy may be about to use
 // it.
 std::chrono::milliseconds graceOf(const CleanupSettings& settings);

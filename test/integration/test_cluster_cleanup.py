@@ -9,7 +9,7 @@ from harness.stacks import run_in
 
 @pytest.fixture(scope="module")
 def cluster(lab, workdir, config_dir):
-    with clustered(lab, workdir, config_dir, "--cleanup-unused-for=2s") as nodes:
+    with clustered(lab, workdir, config_dir, "--cleanup-unused-for=2s", "--cleanup-keep=*/listed/*") as nodes:
         yield nodes
 
 
@@ -64,12 +64,13 @@ def test_a_prune_spares_the_image_of_a_rollback(cluster):
 
 
 def test_a_shared_image_loses_the_names_that_no_service_has(one):
-    kept, unused = (f"drover.invalid/{each}/web:1" for each in ("shop", "shop-preview"))
+    kept, unused, listed = (f"drover.invalid/{each}/web:1" for each in ("shop", "shop-preview", "listed"))
     build(one, kept)
-    one.docker("tag", kept, unused)
+    for each in (listed, unused):
+        one.docker("tag", kept, each)
     one.docker("service", "create", "--detach", "--no-resolve-image", "--replicas=0", "--name=shared", kept)
     try:
         wait_until(lambda: plugin.run(one, "cleanup") and not one.has_image(unused), 30, every=0.5)
-        assert one.has_image(kept)
+        assert one.has_image(kept) and one.has_image(listed)
     finally:
         one.docker("service", "rm", "shared")
