@@ -106,10 +106,28 @@ PruneCalls::Query PruneCalls::readQuery(const Exchange& exchange, const RouteMat
   return {std::move(rules.value()), std::move(nodes)};
 }
 
+// A node can be dead although it counts as up. Then every copy of a needed image stays.
+base::Task<cleanup::KeptCopies> PruneCalls::confirmedCopies() {
+  cleanup::KeptCopies kept = parts_.neededImages.copiesToKeep();
+  bool areConfirmed = true;
+  for (const auto& [id, images] : kept) {
+    const std::optional<cluster::Node> node = parts_.locator.node(id);
+    catalog::NodeReply found;
+    if (node) found = co_await parts_.nodeClient.get(*node, "/images/" + *images.begin() + "/json");
+    areConfirmed = areConfirmed && found.done;
+  }
+  if (areConfirmed) co_return kept;
+  const cleanup::Needs needs = parts_.neededImages.ofServices();
+  for (const auto& [content, copy] : parts_.neededImages.inventory()) {
+    if (needs.contains(content)) kept[copy.node].insert(copy.id);
+  }
+  co_return kept;
+}
+
 // An engine knows only its own containers, and would delete the image of a rollback.
 base::Task<> PruneCalls::images(Exchange& exchange, RouteMatch match) {
   const bool hasRecords = co_await awaitRecords();
-  const cleanup::KeptCopies kept = parts_.neededImages.copiesToKeep();
+  const cleanup::KeptCopies kept = co_await confirmedCopies();
   if (hasRecords && kept.empty()) co_return co_await parts_.all.prune(exchange, match, "images");
   Query query = readQuery(exchange, match, "images");
   PrunedImages pruned;

@@ -37,6 +37,7 @@ class PruneCalls {
   };
   // Returns false if a node that is up has not published its records in time.
   base::Task<bool> awaitRecords() const;
+  base::Task<cleanup::KeptCopies> confirmedCopies();
   Query readQuery(const Exchange& exchange, const RouteMatch& match, std::string_view kind) const;
   base::Task<> pruneImages(cluster::Node node, PruneRules rules, PrunedImages& pruned);
   std::set<std::string> tasksThatNeedContainers() const;
