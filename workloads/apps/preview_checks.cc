@@ -19,49 +19,31 @@ labels::Routes routesOfSpec(const std::string& spec) {
 }
 
 // Also those of stopped services.
-labels::Routes routesOfOthers(const Site& site, const std::string& stack) {
+std::set<std::string> hostsOfOthers(const Site& site, const std::string& stack) {
   const auto isOther = [&stack](const std::string& workload) {
     return !workload.starts_with(stack + "_");
   };
-  labels::Routes all = site.balancer.runningRoutesOf(isOther);
+  std::vector<labels::Router> routers = site.balancer.runningRoutesOf(isOther).routers;
   for (const auto& [id, service] : site.services.directory.services()) {
-    if (!isOther(service.asked.name)) continue;
-    labels::Routes routes = routesOfSpec(service.spec);
-    std::ranges::move(routes.routers, std::back_inserter(all.routers));
-    std::ranges::move(routes.services, std::back_inserter(all.services));
+    if (isOther(service.asked.name))
+      std::ranges::move(routesOfSpec(service.spec).routers, std::back_inserter(routers));
   }
-  return all;
-}
-
-std::set<std::string> hostsOfRoutes(const labels::Routes& routes) {
   std::set<std::string> hosts;
-  for (const labels::Router& router : routes.routers) {
+  for (const labels::Router& router : routers) {
     for (const labels::Condition& each : router.any) hosts.insert(ingress::exactHost(each));
   }
   return hosts;
 }
 
-// All containers that define a Traefik service of one name share its requests. They are kept apart
-// only if their routers have one name too (ingress::separateRouteNames).
-void requireOwnBackends(const std::string& subject, const labels::Routes& own,
-                        const labels::Routes& others) {
+void requireOwnBackends(const std::string& subject, const labels::Routes& own) {
   for (const labels::Router& router : own.routers) {
     if (router.service != "noop@internal" &&
         std::ranges::count(own.services, router.service, &labels::RoutedService::name) == 0)
       refuseInPreview(subject, "send the route " + router.name + " to the Traefik service " +
                                    router.service + ", which its own labels do not define");
   }
-  for (const labels::RoutedService& service : own.services) {
-    if (!service.isOwn()) refuseInPreview(subject, "send the requests of a route to other servers");
-    const auto separates = [&](const labels::Router& each) {
-      return each.service == service.name &&
-             std::ranges::count(others.routers, each.name, &labels::Router::name) > 0;
-    };
-    if (std::ranges::count(others.services, service.name, &labels::RoutedService::name) > 0 &&
-        std::ranges::none_of(own.routers, separates))
-      refuseInPreview(subject,
-                      "share the Traefik service " + service.name + " with another application");
-  }
+  if (!std::ranges::all_of(own.services, &labels::RoutedService::isOwn))
+    refuseInPreview(subject, "send the requests of a route to other servers");
 }
 
 // Any other host might be one that production serves with a wildcard or without a host rule.
@@ -76,12 +58,11 @@ bool isHostForPreviews(const std::string& host, const Draft& draft) {
 void requireOwnRoutes(const Site& site, const Draft& draft) {
   const std::string& stack = draft.stack.name;
   const StackSpecs& specs = draft.content.specs;
-  const labels::Routes others = routesOfOthers(site, stack);
-  const std::set<std::string> taken = hostsOfRoutes(others);
+  const std::set<std::string> taken = hostsOfOthers(site, stack);
   for (const auto& [name, spec] : specs.services) {
     const labels::Routes routes = routesOfSpec(spec);
     const std::string subject = "service " + name;
-    requireOwnBackends(subject, routes, others);
+    requireOwnBackends(subject, routes);
     for (const labels::Router& router : routes.routers) {
       for (const labels::Condition& each : router.any) {
         const std::string host = ingress::exactHost(each);
