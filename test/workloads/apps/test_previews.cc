@@ -77,6 +77,8 @@ Test(preview_specs, a_preview_has_only_objects_of_its_own) {
         R"("ContainerSpec":{"Secrets":[{"SecretName":"password"}]})",
         R"("ContainerSpec":{"Configs":[{"ConfigName":"prod_site"}]})",
         R"("ContainerSpec":{"Mounts":[{"Type":"volume","Source":"shop_data"}]})",
+        R"("ContainerSpec":{"Env":["VIRTUAL_HOST={{.Service.Name}}"]})",
+        R"("ContainerSpec":{"Labels":{"io.drover.task.sidekicks":"{}"}})",
         R"("ContainerSpec":{"Mounts":[{"Type":"bind","Source":"/srv"}]})",
         R"("ContainerSpec":{"Mounts":[{"Type":"volume","Source":"p_data",
             "VolumeOptions":{"DriverConfig":{"Options":{"device":"/srv"}}}}]})",
@@ -89,7 +91,8 @@ Test(preview_specs, a_preview_has_only_objects_of_its_own) {
   const std::string spec = confinedTask(R"("ContainerSpec":{"Labels":{"io.drover.lock":"true"},
       "Mounts":[{"Type":"volume","Source":"p_data",
                  "VolumeOptions":{"Labels":{"io.drover.backup.schedule":"daily"}}}]})");
-  cr_expect(test::holds(spec, "p_data") && !test::holds(spec, "io.drover") &&
+  cr_expect(test::holds(spec, "p_data") && test::holds(spec, R"("io.drover.preview":"p")") &&
+                !test::holds(spec, "io.drover.lock") && !test::holds(spec, "io.drover.backup") &&
                 !test::holds(spec, "PublishedPort"),
             "%s", spec.c_str());
 }

@@ -45,6 +45,10 @@ class PreviewService {
       warnings.push_back(subject_ + ": a preview publishes no ports; give it a route");
     spec_.erase("EndpointSpec.Ports");
     confineHostConfig();
+    for (const std::string& each : base::texts(given_["TaskTemplate.ContainerSpec"], "Env")) {
+      if (each.starts_with("VIRTUAL_") && each.find("{{") != each.npos)
+        refuseInPreview(subject_, "have a template in " + each.substr(0, each.find('=')));
+    }
     const char* path = "TaskTemplate.ContainerSpec.Labels";
     if (textMembers(given_[path]).contains(std::string(services::sidekicksLabel)))
       refuseInPreview(subject_, "have sidekicks");
