@@ -1,5 +1,7 @@
 """`docker compose up` with io.drover.update.order=start-first, and Compose containers that watch their image."""
 
+import time
+
 import pytest
 from harness import plugin
 from harness.cluster import clustered
@@ -178,6 +180,29 @@ def test_a_tag_that_moves_back_is_followed(cluster, compose, tmp_path, number):
     assert compose(one, "up", "--wait", VERSION="1", IMAGE=image).returncode == 0
     point_at("first")
     wait_until(lambda: published(one) == "1 first" and containers(one) == ["shop"], 60, what=lambda: containers(one))
+
+
+def test_a_report_does_not_block_the_update_and_a_failure_blocks_every_service(cluster, compose, tmp_path):
+    one = cluster[0]
+    variables = {"VERSION": "1", "IMAGE": f"{one.host.address}:5000/shared:1"}
+    push(one, variables["IMAGE"], "old")
+    watch = f"io.drover.image.watch: 1s, io.drover.node: {one.name}"
+    watched = SHOP + "".join(f"      {each}\n" for each in watch.split(", "))
+    write(tmp_path, {"compose.yaml": watched + "      io.drover.image.action: notify\n"})
+    assert compose(one, "up", "--wait", **variables).returncode == 0
+    push(one, variables["IMAGE"], "reported")
+    wait_until(lambda: any("can be updated to " + variables["IMAGE"] in each.log() for each in cluster), 60)
+    write(tmp_path, {"compose.yaml": watched})
+    assert compose(one, "up", "--wait", **variables).returncode == 0
+    wait_until(lambda: published(one) == "1 reported" and containers(one) == ["shop"], 60)
+
+    worker = f"  worker: {{image: '${{IMAGE}}', init: true, command: sleep 1d, labels: {{{watch}}}}}\n"
+    write(tmp_path, {"compose.yaml": watched + worker})
+    assert compose(one, "up", "--wait", **variables).returncode == 0
+    push(one, variables["IMAGE"], "broken >/w; echo")
+    wait_until(lambda: any(f"its update to {variables['IMAGE']}" in each.log() for each in cluster), 60)
+    time.sleep(8)  # for an update of the worker, which must not come
+    assert compose(one, "up", "--wait", **variables).returncode == 0 and published(one) == "1 reported"
 
 
 def test_a_container_with_an_inline_config_is_left_to_compose(cluster, compose, tmp_path):

@@ -1,6 +1,7 @@
 #include "workloads/rollouts/container_updates.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "base/url.h"
 #include "cluster/catalog/container_spec.h"
@@ -83,10 +84,16 @@ std::vector<ContainerUpdates::Watcher> ContainerUpdates::watchers() {
   const auto isGone = [&services](const auto& each) { return !services.contains(each.first); };
   std::erase_if(declined_, isGone);
   std::erase_if(published_, isGone);
+  std::erase_if(reported_, isGone);
+  std::erase_if(failed_, [&all](const auto& each) {
+    return std::ranges::none_of(
+        all, [&each](const Watcher& watcher) { return watcher.image.familiar() == each.first; });
+  });
   return all;
 }
 
 base::Task<> ContainerUpdates::apply(Watcher watcher, std::string digest) {
+  if (handled_[watcher.id] != digest) handled_.erase(watcher.id);  // the tag may return
   const catalog::ContainerIndex::Entry* entry = c_.index.find(watcher.id).entry;
   const std::optional<cluster::Node> node =
       entry ? c_.locator.node(entry->second.owner) : std::nullopt;
@@ -99,12 +106,14 @@ base::Task<> ContainerUpdates::apply(Watcher watcher, std::string digest) {
   if (std::ranges::any_of(c_.locator.recordedImages(watcher.image.repository() + "@" + digest),
                           isRunning)) {
     published_[service] = running;
+    declined_.erase(service);
     co_return;
   }
-  if (declined_[service] == digest) co_return;
+  if (declined_[service] == digest || failed_[image] == digest) co_return;
   if (labels::notifiesOfImage(own)) {
-    notify_("image-available", "container " + name + " can be updated to " + image + "@" + digest);
-    declined_[service] = digest;
+    if (std::exchange(reported_[service], digest) != digest)
+      notify_("image-available",
+              "container " + name + " can be updated to " + image + "@" + digest);
     co_return;
   }
   const std::string objection =
@@ -117,6 +126,7 @@ base::Task<> ContainerUpdates::apply(Watcher watcher, std::string digest) {
     notify_("image-available", "container " + name +
                                    " keeps the image that Compose has built, because " + image +
                                    "@" + digest + " is older");
+    handled_[watcher.id] = digest;
     declined_[service] = digest;
     co_return;
   }
@@ -124,7 +134,7 @@ base::Task<> ContainerUpdates::apply(Watcher watcher, std::string digest) {
   const std::string imageId(base::text(base::parseJson(pulled), "Id"));
   const bool isCurrent = isRunning(imageId);
   base::Status replaced;
-  if (!isCurrent) replaced = co_await replace(*node, watcher, imageId);
+  if (!isCurrent) replaced = co_await replace(*node, watcher, digest, imageId);
   handled_[watcher.id] = digest;
   if (isCurrent) co_return;
   if (replaced.ok()) {
@@ -172,7 +182,7 @@ base::Task<std::string> ContainerUpdates::pull(cluster::Node node, std::string i
 }
 
 base::Task<base::Status> ContainerUpdates::replace(cluster::Node node, Watcher watcher,
-                                                   std::string imageId) {
+                                                   std::string digest, std::string imageId) {
   const std::string& container = watcher.id;
   const std::shared_ptr<void> turn = co_await orchestrator_.relocation.turn();
   const catalog::NodeReply inspected = co_await c_.nodeClient.inspect(node, container);
@@ -195,6 +205,7 @@ base::Task<base::Status> ContainerUpdates::replace(cluster::Node node, Watcher w
   const base::Result<orchestrator::Unit> moved =
       co_await orchestrator_.moves.run(std::move(unit), node, node, &update);
   if (moved.ok()) co_return base::Status();
+  failed_[watcher.image.familiar()] = digest;
   // The next `docker compose up` would otherwise install the image that has just failed.
   base::HttpCall tag = catalog::changeCall(
       "POST", "/images/" + oldImageId +

@@ -26,7 +26,8 @@ class ContainerUpdates {
   base::Task<bool> predatesBuild(cluster::Node node, std::string running, std::string pinned);
   // Returns the inspection of the image on that node.
   base::Task<std::string> pull(cluster::Node node, std::string image);
-  base::Task<base::Status> replace(cluster::Node node, Watcher watcher, std::string imageId);
+  base::Task<base::Status> replace(cluster::Node node, Watcher watcher, std::string digest,
+                                   std::string imageId);
   base::Task<base::Status> awaitReady(cluster::Node node, std::string predecessor,
                                       std::string successor);
 
@@ -35,9 +36,11 @@ class ContainerUpdates {
   Rollouts& rollouts_;
   const Notify notify_;
   std::map<std::string, std::string> handled_;  // by container, the last digest that was acted on
-  // By Compose's service, the last digest that has failed or was only reported.
-  std::map<std::string, std::string> declined_;
-  std::map<std::string, std::string> published_;  // likewise, the last image that the registry had
+  // By Compose's service: the last digest that it cannot get, the last one that was only reported,
+  // and the ID of its last image that the registry had.
+  std::map<std::string, std::string> declined_, reported_, published_;
+  // The last digest that has failed, by the image's name, because all services share its tag.
+  std::map<std::string, std::string> failed_;
   services::ImagePoller poller_;
 };
 
