@@ -199,8 +199,13 @@ def test_a_report_does_not_block_the_update_and_a_failure_blocks_every_service(c
     worker = f"  worker: {{image: '${{IMAGE}}', init: true, command: sleep 1d, labels: {{{watch}}}}}\n"
     write(tmp_path, {"compose.yaml": watched + worker})
     assert compose(one, "up", "--wait", **variables).returncode == 0
+
+    def failures():
+        return sum(each.log().count("failed to update a container") for each in cluster)
+
+    earlier = failures()
     push(one, variables["IMAGE"], "broken >/w; echo")
-    wait_until(lambda: any(f"its update to {variables['IMAGE']}" in each.log() for each in cluster), 60)
+    wait_until(lambda: failures() > earlier, 60)
     time.sleep(8)  # for an update of the worker, which must not come
     assert compose(one, "up", "--wait", **variables).returncode == 0 and published(one) == "1 reported"
 

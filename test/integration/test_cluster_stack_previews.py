@@ -119,8 +119,11 @@ def test_a_preview_neither_reaches_nor_joins_a_traefik_service_of_production(one
     add = "stack", "preview", "add", "shop", "--ref=next"
     git.commit("shop", routed("next", "other", port.replace("services.shop", "services.other")))
     assert "do not define" in plugin.error(one, *add, timeout=180)
+    git.commit("shop", routed("next", "other", port))
+    assert "would share their requests" in plugin.error(one, *add, timeout=180)
+
     header = "traefik.http.middlewares.mark.headers.customresponseheaders.X-From=preview"
-    git.commit("shop", routed("next", "other", port, header, "traefik.http.routers.other.middlewares=mark"))
+    git.commit("shop", routed("next", "shop", port, header, "traefik.http.routers.shop.middlewares=mark"))
     plugin.run(one, *add, timeout=180)
     host = await_preview(one, "deployed")["Name"] + ".example"
     wait_until(lambda: answering(one, host) == "next", 30, what="the preview's host name")
