@@ -21,8 +21,11 @@ constexpr size_t maxOtherSessions = 16;
 constexpr Time forgetMargin{60'000};
 
 bool isOld(const MemberRow& row, const wire::MemberUpdate& update) {
-  if (update.status() == wire::ALIVE) return update.incarnation() <= row.detailsIncarnation;
-  return update.incarnation() < row.member.incarnation;
+  if (update.status() != wire::ALIVE) return update.incarnation() < row.member.incarnation;
+  // A member from the disk or from an admission has an incarnation, but no session.
+  const bool addsSession = row.member.session == 0 && update.session() != 0;
+  return addsSession ? update.incarnation() < row.detailsIncarnation
+                     : update.incarnation() <= row.detailsIncarnation;
 }
 
 }  // namespace

@@ -179,7 +179,9 @@ base::Status VolumeClaims::inDoubt(const std::string& holder, const std::string&
 bool VolumeClaims::isLeftOver(const std::string& holder) const {
   Maker maker = makerOf(holder);
   std::optional<cluster::NodeId> id = cluster::NodeId::parse(maker.node);
-  return !id || sessionOf(locator_.node(*id)) != maker.session;
+  const std::optional<cluster::Node> node = id ? locator_.node(*id) : std::nullopt;
+  // Just after a start, this node does not know the other's session yet.
+  return !node || (node->session != 0 && sessionOf(node) != maker.session);
 }
 
 void VolumeClaims::made(std::vector<Claim> claims, const cluster::NodeId& node, bool certain) {

@@ -18,6 +18,22 @@ Test(membership, asks_for_a_table_until_it_gets_one) {
   cr_expect_eq(stage.streams[0].message.updates_size(), 2);
 }
 
+Test(membership, a_member_from_an_admission_gets_its_session_from_gossip) {
+  MembershipStage stage(1);
+  Member admitted = memberOf(2, 5);
+  admitted.session = 0;
+  stage.membership.start(stage.now, {admitted});
+  const auto session = [&stage] { return stage.membership.find(idOf(2))->session; };
+  stage.hearOf(2, memberOf(2, 4));
+  cr_expect_eq(session(), 0, "that is an earlier process");
+  stage.told.clear();
+  stage.hearOf(2, memberOf(2, 5));
+  cr_expect_eq(session(), memberOf(2).session);
+  cr_expect_eq(stage.toldCount("host-2 alive"), 1);
+  stage.hearOf(2, admitted);
+  cr_expect_eq(session(), memberOf(2).session, "a peer that has not learned it does not erase it");
+}
+
 Test(membership, equal_tables_are_compared_by_their_hash) {
   MembershipStage one(3), other(3);
   one.pass(Time(30'001));
