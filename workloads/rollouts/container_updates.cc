@@ -53,7 +53,8 @@ ContainerUpdates::ContainerUpdates(catalog::Context& c, orchestrator::Module& or
 
 std::vector<ContainerUpdates::Watcher> ContainerUpdates::watchers() {
   std::vector<Watcher> all;
-  std::set<std::string> services, replaced;
+  std::vector<WatchedContainer> watched;
+  std::set<std::string> replaced;
   for (const cluster::Node& node : c_.nodes.nodes()) {
     for (const auto& [id, entry] : c_.index.of(node.id)) {
       const catalog::ContainerFacts& facts = entry->second;
@@ -68,7 +69,7 @@ std::vector<ContainerUpdates::Watcher> ContainerUpdates::watchers() {
           !image->digest.empty())
         continue;
       if (image->tag.empty()) image->tag = "latest";
-      services.insert(labels::identityOf(own).fullService());
+      watched.push_back({entry->first, labels::identityOf(own).fullService(), image->familiar()});
       const std::optional<catalog::MovingName> moving =
           catalog::parseMovingName(facts.names.front());
       if (moving) replaced.insert(moving->shortId);
@@ -80,38 +81,29 @@ std::vector<ContainerUpdates::Watcher> ContainerUpdates::watchers() {
   // An earlier leader may have left a successor, which is removed in time.
   for (Watcher& each : all)
     each.isBusy = each.isBusy || replaced.contains(std::string(docker::shortId(each.id)));
-  std::erase_if(handled_, [this](const auto& each) { return !c_.index.find(each.first).entry; });
-  const auto isGone = [&services](const auto& each) { return !services.contains(each.first); };
-  std::erase_if(declined_, isGone);
-  std::erase_if(published_, isGone);
-  std::erase_if(reported_, isGone);
-  std::erase_if(failed_, [&all](const auto& each) {
-    return std::ranges::none_of(
-        all, [&each](const Watcher& watcher) { return watcher.image.familiar() == each.first; });
-  });
+  history_.retain(watched);
   return all;
 }
 
 base::Task<> ContainerUpdates::apply(Watcher watcher, std::string digest) {
-  if (handled_[watcher.id] != digest) handled_.erase(watcher.id);  // the tag may return
   const catalog::ContainerIndex::Entry* entry = c_.index.find(watcher.id).entry;
   const std::optional<cluster::Node> node =
       entry ? c_.locator.node(entry->second.owner) : std::nullopt;
-  if (!node || !c_.leadership.hasQuorum() || handled_[watcher.id] == digest) co_return;
+  if (!node) co_return;
   const labels::Labels own = catalog::labelMapOf(entry->second);
-  const std::string service = labels::identityOf(own).fullService(),
-                    running = entry->second.imageId, name = orchestrator::calledName(*entry),
+  const std::string running = entry->second.imageId, name = orchestrator::calledName(*entry),
                     image = watcher.image.familiar();
+  const WatchedContainer watched{watcher.id, labels::identityOf(own).fullService(), image};
+  if (!history_.observe(watched, digest) || !c_.leadership.hasQuorum()) co_return;
   const auto isRunning = [&](const std::string& id) { return c_.locator.isSameImage(id, running); };
   if (std::ranges::any_of(c_.locator.recordedImages(watcher.image.repository() + "@" + digest),
                           isRunning)) {
-    published_[service] = running;
-    declined_.erase(service);
+    history_.markPublished(watched, running);
     co_return;
   }
-  if (declined_[service] == digest || failed_[image] == digest) co_return;
+  if (history_.isExcluded(watched, digest)) co_return;
   if (labels::notifiesOfImage(own)) {
-    if (std::exchange(reported_[service], digest) != digest)
+    if (history_.report(watched, digest))
       notify_("image-available",
               "container " + name + " can be updated to " + image + "@" + digest);
     co_return;
@@ -121,28 +113,29 @@ base::Task<> ContainerUpdates::apply(Watcher watcher, std::string digest) {
   if (!objection.empty()) throw base::ApiError(409, objection);
   const std::string pinned = watcher.image.repository() + "@" + digest;
   bool isOlder = false;
-  if (!isRunning(published_[service])) isOlder = co_await predatesBuild(*node, running, pinned);
+  if (!isRunning(history_.publishedImage(watched)))
+    isOlder = co_await predatesBuild(*node, running, pinned);
   if (isOlder) {
     notify_("image-available", "container " + name +
                                    " keeps the image that Compose has built, because " + image +
                                    "@" + digest + " is older");
-    handled_[watcher.id] = digest;
-    declined_[service] = digest;
+    history_.markHandled(watched, digest);
+    history_.decline(watched, digest);
     co_return;
   }
   const std::string pulled = co_await pull(*node, image);
   const std::string imageId(base::text(base::parseJson(pulled), "Id"));
   const bool isCurrent = isRunning(imageId);
   base::Status replaced;
-  if (!isCurrent) replaced = co_await replace(*node, watcher, digest, imageId);
-  handled_[watcher.id] = digest;
+  if (!isCurrent) replaced = co_await replace(*node, watched, watcher.image, digest, imageId);
+  history_.markHandled(watched, digest);
   if (isCurrent) co_return;
   if (replaced.ok()) {
     c_.log.info("container updated to a new image from its registry",
                 {{"name", name}, {"image", image + "@" + digest}});
     co_return;
   }
-  declined_[service] = digest;
+  history_.decline(watched, digest);
   c_.log.warn("failed to update a container to a new image",
               {{"name", name}, {"reason", replaced.why()}});
   notify_("deploy-failed", "container " + name + " keeps its image, because its update to " +
@@ -181,9 +174,10 @@ base::Task<std::string> ContainerUpdates::pull(cluster::Node node, std::string i
   co_return std::move(reply.body);
 }
 
-base::Task<base::Status> ContainerUpdates::replace(cluster::Node node, Watcher watcher,
-                                                   std::string digest, std::string imageId) {
-  const std::string& container = watcher.id;
+base::Task<base::Status> ContainerUpdates::replace(cluster::Node node, WatchedContainer watched,
+                                                   docker::ImageReference image, std::string digest,
+                                                   std::string imageId) {
+  const std::string& container = watched.id;
   const std::shared_ptr<void> turn = co_await orchestrator_.relocation.turn();
   const catalog::NodeReply inspected = co_await c_.nodeClient.inspect(node, container);
   const std::string oldImageId(base::text(base::parseJson(inspected.body), "Image"));
@@ -205,12 +199,11 @@ base::Task<base::Status> ContainerUpdates::replace(cluster::Node node, Watcher w
   const base::Result<orchestrator::Unit> moved =
       co_await orchestrator_.moves.run(std::move(unit), node, node, &update);
   if (moved.ok()) co_return base::Status();
-  failed_[watcher.image.familiar()] = digest;
+  history_.markFailed(watched, digest);
   // The next `docker compose up` would otherwise install the image that has just failed.
   base::HttpCall tag = catalog::changeCall(
-      "POST", "/images/" + oldImageId +
-                  "/tag?repo=" + base::encodeQueryValue(watcher.image.repository()) +
-                  "&tag=" + base::encodeQueryValue(watcher.image.tag));
+      "POST", "/images/" + oldImageId + "/tag?repo=" + base::encodeQueryValue(image.repository()) +
+                  "&tag=" + base::encodeQueryValue(image.tag));
   const catalog::NodeReply tagged =
       co_await c_.nodeClient.change(node, std::move(tag), docker::Effect::containers, "");
   std::vector<cluster::Node> nodes{node};

@@ -4,10 +4,10 @@
 // new image. The leader does this, one container at a time, as a move to the container's own node:
 // the old container stays until the new one is ready. A failed image is not tried again.
 
-#include <map>
 #include <string>
 
 #include "workloads/rollouts/rollouts.h"
+#include "workloads/rollouts/watch_history.h"
 #include "workloads/services/store/image_poller.h"
 
 namespace rollouts {
@@ -26,7 +26,8 @@ class ContainerUpdates {
   base::Task<bool> predatesBuild(cluster::Node node, std::string running, std::string pinned);
   // Returns the inspection of the image on that node.
   base::Task<std::string> pull(cluster::Node node, std::string image);
-  base::Task<base::Status> replace(cluster::Node node, Watcher watcher, std::string digest,
+  base::Task<base::Status> replace(cluster::Node node, WatchedContainer watched,
+                                   docker::ImageReference image, std::string digest,
                                    std::string imageId);
   base::Task<base::Status> awaitReady(cluster::Node node, std::string predecessor,
                                       std::string successor);
@@ -35,12 +36,7 @@ class ContainerUpdates {
   orchestrator::Module& orchestrator_;
   Rollouts& rollouts_;
   const Notify notify_;
-  std::map<std::string, std::string> handled_;  // by container, the last digest that was acted on
-  // By Compose's service: the last digest that it cannot get, the last one that was only reported,
-  // and the ID of its last image that the registry had.
-  std::map<std::string, std::string> declined_, reported_, published_;
-  // The last digest that has failed, by the image's name, because all services share its tag.
-  std::map<std::string, std::string> failed_;
+  WatchHistory history_;
   services::ImagePoller poller_;
 };
 
