@@ -164,8 +164,7 @@ base::Task<BuiltImageMap> Builds::run(BuildJob job) {
     co_await end(job.id, "failed", 503, build.error);
   }
   if (build.state == "succeeded") co_return build.images;
-  const int status =
-      build.status >= 400 && build.status < 600 ? static_cast<int>(build.status) : 500;
+  const int status = deployStatusAfter(build, earlier);
   if (build.state != "failed")
     throw base::ApiError(status, "the build of commit " + commit + " has ended: " + build.error);
   throw base::ApiError(status, "the build has failed on node " + build.node + ": " + build.error +

@@ -140,3 +140,15 @@ Test(build_output, the_last_mebibyte_is_kept_with_its_offsets) {
   cr_expect(log.text.size() > 900'000 && log.text.size() <= 1 << 20 && log.next == 2'000'000);
   cr_expect_eq(stored.read(1'999'000).text.size(), 1000u);
 }
+
+Test(stack_build, a_commit_that_runs_out_of_space_three_times_is_not_tried_again) {
+  apps::StackBuild full;
+  full.commit = "a";
+  full.status = apps::buildOutOfSpaceStatus;
+  apps::StackBuild ofOtherCommit = full, lostBuilder = full;
+  ofOtherCommit.commit = "b";
+  lostBuilder.status = 503;
+  cr_expect_geq(apps::deployStatusAfter(full, {full, ofOtherCommit, lostBuilder}), 500);
+  cr_expect_lt(apps::deployStatusAfter(full, {full, ofOtherCommit, full}), 500);
+  cr_expect_eq(apps::deployStatusAfter(lostBuilder, {full, full}), 503);
+}

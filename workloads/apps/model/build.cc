@@ -21,6 +21,18 @@ void StackBuild::end(const char* finalState, int errorStatus, std::string why) {
   endedAt = base::unixTime();
 }
 
+int deployStatusAfter(const StackBuild& failed, const std::vector<StackBuild>& earlier) {
+  // A step that fills /dev/shm or a tmpfs prints the same error as a full disk, at every attempt.
+  constexpr int maxAttemptsOutOfSpace = 3;
+  const auto isOutOfSpace = [&failed](const StackBuild& each) {
+    return each.commit == failed.commit && each.status == buildOutOfSpaceStatus;
+  };
+  if (isOutOfSpace(failed) &&
+      std::ranges::count_if(earlier, isOutOfSpace) + 1 >= maxAttemptsOutOfSpace)
+    return 422;
+  return failed.status >= 400 && failed.status < 600 ? static_cast<int>(failed.status) : 500;
+}
+
 void BuildJob::fields(base::Fields& f) {
   f("ID", id)("Stack", stack)("Commit", commit)("URL", remote.url)("Secret", remote.secret);
   f("CA", remote.ca)("HostKey", remote.hostKey)("RestrictedRemote", remote.isRestricted);

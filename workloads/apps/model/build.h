@@ -40,6 +40,12 @@ struct StackBuild : api::Build {
 
 // The status of the error of a deploy whose build was canceled.
 inline constexpr int buildCanceledStatus = 410;
+// The status of a build whose output says that the disk is full.
+inline constexpr int buildOutOfSpaceStatus = 507;
+
+// Returns the status of the deploy whose build has failed. From 500 on, the next poll tries the
+// commit again. `earlier` are the stack's other builds.
+int deployStatusAfter(const StackBuild& failed, const std::vector<StackBuild>& earlier);
 
 inline constexpr catalog::ObjectKind<StackBuild> buildKind{
     "stack-build/",
