@@ -1,6 +1,7 @@
 #include "labels/identity.h"
 
 #include "docker/image_reference.h"
+#include "labels/preview_label.h"
 #include "labels/text.h"
 
 #include <algorithm>
@@ -44,6 +45,11 @@ std::string Identity::unit(std::string_view ofService) const {
 
 Identity identityOf(const Labels& labels) {
   Identity identity;
+  // The labels of a preview's image must not make its tasks part of another project.
+  if (labels.contains(previewLabel)) {
+    takeTask(labels, identity);
+    return identity;
+  }
   identity.number = firstOf(labels, {"com.docker.compose.container-number"});
   identity.project = firstOf(
       labels, {"com.docker.compose.project", "io.rancher.stack.name", "io.rancher.project.name"});

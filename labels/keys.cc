@@ -101,6 +101,9 @@ constexpr Key keyTable[] = {
      "Set on the tasks of a [preview](../guides/builds.md#previews). The container is refused if "
      "its image would add routes or labels of drover.",
      readElsewhere},
+    {drover, containerLabel, "io.drover.preview.hosts", Target::none, "comma-separated host names",
+     "Set on the tasks of a preview. The load balancer ignores their routes for any other host.",
+     readElsewhere},
     {drover, containerLabel, "io.drover.host-config", Target::request, "JSON object",
      "For a service's containers: HostConfig fields that the service API lacks, such as "
      "`{\"Privileged\":true}`, `Devices`, `ShmSize`, `PidMode`.",

@@ -6,6 +6,7 @@
 
 #include "labels/balance_labels.h"
 #include "labels/identity.h"
+#include "labels/preview_label.h"
 #include "labels/problem.h"
 #include "labels/quantity.h"
 #include "labels/rancher_balancer.h"
@@ -70,7 +71,7 @@ RouteSource routeSource(const docker::CreateRequest& request, std::string name) 
 
 bool mayAskForRoutes(std::string_view spec) {
   for (std::string_view hint :
-       {"traefik.", "Traefik.", "io.drover.lb.", "VIRTUAL_HOST", "io.rancher.lb_"}) {
+       {"traefik.", "Traefik.", "io.drover.lb.", "VIRTUAL_HOST", "io.rancher.lb_", previewLabel}) {
     if (spec.find(hint) != spec.npos) return true;
   }
   return false;
@@ -87,6 +88,7 @@ Routes routesOf(const RouteSource& source) {
   for (RoutedService& each : routes.services) {
     if (each.port == 0) each.port = otherwise;
   }
+  renamePreviewRoutes(source.labels, routes);
   return routes;
 }
 

@@ -1,6 +1,7 @@
 #include "labels/rule.h"
 
 #include "docker/version.h"
+#include "labels/preview_label.h"
 #include "labels/quantity.h"
 #include "labels/text.h"
 
@@ -104,6 +105,8 @@ std::string describe(const Rule& rule) {
 }
 
 bool selects(const std::vector<Rule>& selector, const Labels& labels) {
+  // A preview has the same labels as the stack for which the selector was written.
+  if (labels.contains(previewLabel)) return false;
   return std::all_of(selector.begin(), selector.end(),
                      [&](const Rule& term) { return selects(term, labels); });
 }

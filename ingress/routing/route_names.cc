@@ -5,8 +5,8 @@
 
 #include "base/digest.h"
 #include "ingress/routing/middleware_names.h"
+#include "ingress/routing/preview_isolation.h"
 #include "ingress/routing/route_access.h"
-#include "labels/preview_label.h"
 
 namespace ingress {
 namespace {
@@ -102,30 +102,6 @@ void renameRoutes(labels::Routes& routes, const RouteVariants& conflicts) {
   }
 }
 
-// A preview's definitions must neither join nor replace those of production with the same name.
-void separatePreviewNames(Served& served) {
-  const std::string* preview =
-      served.facts ? catalog::findLabel(served.facts->labels, labels::previewLabel) : nullptr;
-  if (!preview) return;
-  served.labeled = served.routes;
-  const std::string suffix = "@" + *preview;
-  const auto renameOwn = [&](std::vector<std::string>& names) {
-    for (std::string& each : names) {
-      if (std::ranges::count(served.labeled->middlewares, each, &labels::Middleware::name) > 0)
-        each += suffix;
-    }
-  };
-  for (labels::RoutedService& each : served.routes.services) each.name += suffix;
-  for (labels::Middleware& each : served.routes.middlewares) {
-    each.name += suffix;
-    renameOwn(each.chained);
-  }
-  for (labels::Router& each : served.routes.routers) {
-    if (each.service != "noop@internal") each.service += suffix;
-    renameOwn(each.middlewares);
-  }
-}
-
 bool takesAllRequests(const labels::Router& router) {
   return router.entries.empty() &&
          std::ranges::all_of(router.any, [](const auto& each) { return each.empty(); });
@@ -169,8 +145,8 @@ void joinNamedRoutes(AllServed& all, const DefiningContainers& definers) {
 void separateRouteNames(AllServed& all) {
   for (auto& [id, served] : all) {
     if (served.labeled) served.routes = *std::exchange(served.labeled, std::nullopt);
-    separatePreviewNames(served);
   }
+  isolatePreviews(all);
   separateMemberNames(all);
   const DefiningContainers definers = definingContainers(all);
   joinNamedRoutes(all, definers);

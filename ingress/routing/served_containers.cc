@@ -10,6 +10,7 @@
 #include "docker/protection.h"
 #include "ingress/routing/route_names.h"
 #include "labels/identity.h"
+#include "labels/preview_label.h"
 #include "labels/words.h"
 #include "overlay/model/network.h"
 
@@ -123,6 +124,9 @@ void ServedContainers::readRoutes(const std::string& id) {
   auto service = services_.find(serviceIdOf(entry->second));
   if (service != services_.end())
     source.labels.insert(service->second.begin(), service->second.end());
+  // A task whose routes come from the labels of its service has no source of its own.
+  if (const std::string* preview = catalog::findLabel(entry->second.labels, labels::previewLabel))
+    source.labels[labels::previewLabel] = *preview;
   relabeled_.insert(id);
   Served& served = all_[id];
   served.name = source.name = nameOf(id, entry->second);

@@ -119,12 +119,14 @@ def test_a_preview_neither_reaches_nor_joins_a_traefik_service_of_production(one
     add = "stack", "preview", "add", "shop", "--ref=next"
     git.commit("shop", routed("next", "other", port.replace("services.shop", "services.other")))
     assert "do not define" in plugin.error(one, *add, timeout=180)
-    git.commit("shop", routed("next", "other", port))
-    assert "would share their requests" in plugin.error(one, *add, timeout=180)
+    git.commit("shop", routed("next", "shop", port, "traefik.http.routers.shop.entrypoints=5432"))
+    assert "open the port 5432" in plugin.error(one, *add, timeout=180)
 
     header = "traefik.http.middlewares.mark.headers.customresponseheaders.X-From=preview"
-    git.commit("shop", routed("next", "shop", port, header, "traefik.http.routers.shop.middlewares=mark"))
+    git.commit("shop", routed("next", "other", port, header, "traefik.http.routers.other.middlewares=mark",
+                              "io.drover.external-dns=shop.example"))
     plugin.run(one, *add, timeout=180)
+    assert "external-dns" not in one.docker("service", "inspect", await_preview(one, "deployed")["Stack"] + "_app")
     host = await_preview(one, "deployed")["Name"] + ".example"
     wait_until(lambda: answering(one, host) == "next", 30, what="the preview's host name")
     assert {(answering(one, host), answering(one, "shop.example")) for _ in range(6)} == {("next", "production")}
@@ -139,3 +141,23 @@ def test_a_preview_takes_no_route_from_its_image(one, git, line):
     error = plugin.error(one, "stack", "preview", "add", "shop", "--ref=routed", timeout=180)
     assert line.split()[1].partition("=")[0] + " from its image" in error
     assert {answering(one, "shop.example") for _ in range(6)} == {"production"}
+
+
+def test_a_preview_whose_route_is_on_its_service_has_its_own_backends(one, git):
+    def routed(text):
+        files = site(text)
+        labels = re.search(r"labels: .*", files["compose.yaml"])[0]
+        compose = files["compose.yaml"].replace(f"    {labels}\n", "").replace("deploy: {", f"deploy: {{{labels}, ")
+        return files | {"compose.yaml": compose}
+
+    git.commit("shop", routed("production"))
+    plugin.run(one, "stack", "sync", "shop", timeout=180)
+    plugin.run(one, "stack", "preview", "enable", "shop", "--set=HOST={name}.example")
+    git.git("shop", "checkout", "-b", "next")
+    git.commit("shop", routed("next"))
+    plugin.run(one, "stack", "preview", "add", "shop", "--ref=next", timeout=180)
+    preview = await_preview(one, "deployed")
+    host = preview["Name"] + ".example"
+    wait_until(lambda: answering(one, host) == "next", 30, what="the preview's host name")
+    assert {(answering(one, host), answering(one, "shop.example")) for _ in range(6)} == {("next", "production")}
+    assert "@" + preview["Stack"] in plugin.run(one, "lb", "ls")[0]

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/text.h"
+#include "labels/preview_label.h"
 #include "workloads/apps/model/json_edit.h"
 #include "workloads/apps/model/preview.h"
 #include "workloads/apps/model/preview_specs.h"
@@ -55,29 +56,46 @@ bool isHostForPreviews(const std::string& host, const Draft& draft) {
          });
 }
 
-void requireOwnRoutes(const Site& site, const Draft& draft) {
-  const std::string& stack = draft.stack.name;
-  const StackSpecs& specs = draft.content.specs;
-  const std::set<std::string> taken = hostsOfOthers(site, stack);
-  for (const auto& [name, spec] : specs.services) {
-    const labels::Routes routes = routesOfSpec(spec);
-    const std::string subject = "service " + name;
-    requireOwnBackends(subject, routes);
-    for (const labels::Router& router : routes.routers) {
-      for (const labels::Condition& each : router.any) {
-        const std::string host = ingress::exactHost(each);
-        if (host.empty())
-          refuseInPreview(subject, "have the route " + router.name + " without an exact host");
-        if (taken.contains(host))
-          throw base::ApiError(
-              400, (subject + ": another application has the host ").append(host) +
-                       "; take the host from a variable, and give previews their own with --set");
-        if (!isHostForPreviews(host, draft))
-          throw base::ApiError(400,
-                               (subject + ": the host ").append(host) +
-                                   " must contain the preview's {name}, or be a value of --set");
-      }
+// Returns the hosts of the routes.
+std::set<std::string> requireOwnRoutes(const std::string& subject, const labels::Routes& routes,
+                                       const std::set<std::string>& taken, const Draft& draft) {
+  requireOwnBackends(subject, routes);
+  std::set<std::string> hosts;
+  for (const labels::Router& router : routes.routers) {
+    if (router.isUdp) refuseInPreview(subject, "have the UDP route " + router.name);
+    for (const std::string& entry : router.entries) {
+      if (entry.find_first_of("0123456789") == 0)
+        refuseInPreview(subject, "open the port " + entry + " for the route " + router.name);
     }
+    for (const labels::Condition& each : router.any) {
+      const std::string host = ingress::exactHost(each);
+      if (host.empty() || host.find(',') != host.npos)
+        refuseInPreview(subject, "have the route " + router.name + " without an exact host");
+      if (taken.contains(host))
+        throw base::ApiError(
+            400, (subject + ": another application has the host ").append(host) +
+                     "; take the host from a variable, and give previews their own with --set");
+      if (!isHostForPreviews(host, draft))
+        throw base::ApiError(400, (subject + ": the host ").append(host) +
+                                      " must contain the preview's {name}, or be a value of --set");
+      hosts.insert(host);
+    }
+  }
+  return hosts;
+}
+
+// The load balancer serves only the hosts that were checked here, whatever else a task asks for.
+void confineRoutes(const Site& site, Draft& draft) {
+  const std::set<std::string> taken = hostsOfOthers(site, draft.stack.name);
+  for (auto& [name, spec] : draft.content.specs.services) {
+    const std::set<std::string> hosts =
+        requireOwnRoutes("service " + name, routesOfSpec(spec), taken, draft);
+    if (hosts.empty()) continue;
+    const std::string list = base::joined({hosts.begin(), hosts.end()}, ",");
+    JsonEdit edited(spec);
+    edited.setMember("TaskTemplate.ContainerSpec.Labels", labels::previewHostsLabel,
+                     textValue(list));
+    spec = edited.text();
   }
 }
 
@@ -108,7 +126,7 @@ void confinePreview(const Site& site, const StackAccess& access, Draft& draft) {
         !each.name.starts_with(stack + "/"))
       refuseInPreview("stack " + stack, "refer to " + each.name + " in " + each.field);
   }
-  requireOwnRoutes(site, draft);
+  confineRoutes(site, draft);
 }
 
 }  // namespace apps

@@ -33,6 +33,21 @@ std::set<std::string> separatedRoutes(ingress::AllServed& all) {
   return found;
 }
 
+// The container also has facts, which `facts` keeps.
+void addLabeled(ingress::AllServed& all, std::map<std::string, catalog::ContainerFacts>& facts,
+                const std::string& id, const labels::Labels& given) {
+  addWorkload(all, id, id, given);
+  facts[id].labels = {given.begin(), given.end()};
+  all[id].facts = &facts[id];
+}
+
+labels::Labels routerWith(const std::string& name, const std::string& host,
+                          const std::string& middlewares, labels::Labels more = {}) {
+  more["traefik.http.routers." + name + ".rule"] = "Host(`" + host + "`)";
+  more["traefik.http.routers." + name + ".middlewares"] = middlewares;
+  return more;
+}
+
 std::string rivalOnWeb(const labels::Routes& routes, const ingress::AllServed& all,
                        const ingress::IsOwnWorkload& isOwn, bool isShared = false) {
   return rivalOf(routes, all, {{"web", 80}, {"websecure", 443, ingress::Entry::Kind::tls}}, isOwn,
@@ -313,4 +328,61 @@ Test(route_names, the_more_specific_of_our_routes_is_asked_first) {
   std::string order;
   for (const ingress::Route& each : plan.routes) order += each.router.name;
   cr_expect_eq(order, "edcba");
+}
+
+Test(route_names, an_unchanged_preview_leaves_the_names_that_other_applications_use) {
+  ingress::AllServed all;
+  std::map<std::string, catalog::ContainerFacts> facts;
+  labels::Labels shop{{"traefik.http.services.shop.loadbalancer.server.port", "80"},
+                      {"traefik.http.middlewares.shop.compress", "true"}};
+  addLabeled(all, facts, "A", routerWith("shop", "shop", "shop", shop));
+  addLabeled(all, facts, "B",
+             routerWith("tool", "tool", "shop", {{"traefik.http.routers.tool.service", "shop"}}));
+  shop["io.drover.preview"] = "p";
+  shop["io.drover.preview.hosts"] = "preview";
+  addLabeled(all, facts, "C", routerWith("shop", "preview", "shop", shop));
+  cr_expect(separatedRoutes(all) == (std::set<std::string>{"shop!:A", "tool!:A", "shop@p!:C"}));
+}
+
+Test(route_names, a_preview_gets_no_request_header_from_another_application) {
+  ingress::AllServed all;
+  std::map<std::string, catalog::ContainerFacts> facts;
+  const std::string key = "traefik.http.middlewares.key.headers.customrequestheaders.X-Key";
+  addLabeled(all, facts, "A",
+             {{key, "of-production"},
+              {"traefik.http.middlewares.both.chain.middlewares", "office,key"},
+              {"traefik.http.middlewares.office.ipallowlist.sourcerange", "10.0.0.0/8"}});
+  addLabeled(all, facts, "B", {{key, "of-q"}, {"io.drover.preview", "q"}});
+  const auto previewRoute = [&](const std::string& middleware) {
+    addLabeled(all, facts, "C",
+               routerWith("web", "p", middleware,
+                          {{"io.drover.preview", "p"}, {"io.drover.preview.hosts", "p"}}));
+    all["C"].labeled.reset();
+    ingress::separateRouteNames(all);
+    const std::vector<ingress::Route> routes = balancePlan(all, {{"web", 80}}, {}, {}).routes;
+    const auto own =
+        std::ranges::find(routes, "web@p", [](auto& each) { return each.router.name; });
+    cr_assert(own != routes.end());
+    return *own;
+  };
+  for (const char* each : {"key", "key@docker", "both", "key@q", "key@A"})
+    cr_expect(previewRoute(each).problem.find("adds to requests") != std::string::npos, "%s", each);
+  cr_expect(previewRoute("office").problem.empty());
+
+  addLabeled(all, facts, "D", {{key, "of-sibling"}, {"io.drover.preview", "p"}});
+  cr_expect_eq(previewRoute("key").steps.at(0).words.at(1), "of-sibling");
+}
+
+Test(route_names, a_preview_serves_only_accepted_hosts_that_no_other_application_has) {
+  ingress::AllServed all;
+  std::map<std::string, catalog::ContainerFacts> facts;
+  addLabeled(all, facts, "A", {{"io.drover.lb.shop.host", "shop.example"}});
+  addLabeled(all, facts, "B",
+             {{"io.drover.preview", "p"},
+              {"io.drover.preview.hosts", "own.example,shop.example"},
+              {"TRAEFIK.http.routers.unchecked.rule", "Host(`other.example`)"},
+              {"TRAEFIK.http.routers.taken.rule", "Host(`own.example`) || Host(`SHOP.example`)"},
+              {"TRAEFIK.http.routers.any.rule", "PathPrefix(`/`)"},
+              {"TRAEFIK.http.routers.own.rule", "Host(`own.example`)"}});
+  cr_expect(separatedRoutes(all) == (std::set<std::string>{"shop:A", "own@p:B"}));
 }

@@ -78,6 +78,7 @@ Test(preview_specs, a_preview_has_only_objects_of_its_own) {
         R"("ContainerSpec":{"Configs":[{"ConfigName":"prod_site"}]})",
         R"("ContainerSpec":{"Mounts":[{"Type":"volume","Source":"shop_data"}]})",
         R"("ContainerSpec":{"Env":["VIRTUAL_HOST={{.Service.Name}}"]})",
+        R"("ContainerSpec":{"Env":["{{index .Service.Labels \"k\"}}=shop.example"]})",
         R"("ContainerSpec":{"Labels":{"io.drover.task.sidekicks":"{}"}})",
         R"("ContainerSpec":{"Mounts":[{"Type":"bind","Source":"/srv"}]})",
         R"("ContainerSpec":{"Mounts":[{"Type":"volume","Source":"p_data",

@@ -1,9 +1,10 @@
 #include "workloads/apps/model/preview_specs.h"
 
+#include <set>
+
 #include "base/api_error.h"
 #include "base/text.h"
 #include "labels/preview_label.h"
-#include "labels/storage_labels.h"
 #include "workloads/apps/model/json_edit.h"
 #include "workloads/services/spec/sidekicks.h"
 #include "workloads/services/spec/task_files.h"
@@ -12,17 +13,6 @@ namespace apps {
 namespace {
 
 constexpr const char* previewHostConfig = "io.drover.host-config";
-
-// Returns whether it has dropped any.
-bool dropProtectionLabels(JsonEdit& json, std::string_view path) {
-  Labels given = textMembers(json[path]);
-  const size_t dropped = std::erase_if(given, [](const auto& each) {
-    return labels::findStorageKey(each.first) || each.first == "io.drover.lock" ||
-           each.first == "io.drover.system";
-  });
-  if (dropped > 0) json.setLabels(path, given);
-  return dropped > 0;
-}
 
 class PreviewService {
  public:
@@ -36,18 +26,20 @@ class PreviewService {
       for (const Json& each : base::elements(given_[names.list]))
         requireOwn(names.word, base::text(each, names.name));
     }
-    bool hasDropped = confineMounts();
+    confineMounts();
     for (const char* path : {"Labels", "TaskTemplate.ContainerSpec.Labels"})
-      hasDropped |= dropProtectionLabels(spec_, path);
-    if (hasDropped)
-      warnings.push_back(subject_ + ": a preview has no snapshots, backups, replicas or locks");
+      dropLabels(spec_, path);
+    if (!dropped_.empty())
+      warnings.push_back(subject_ + ": a preview ignores the labels " +
+                         base::joined({dropped_.begin(), dropped_.end()}));
     if (!base::elements(given_["EndpointSpec.Ports"]).empty())
       warnings.push_back(subject_ + ": a preview publishes no ports; give it a route");
     spec_.erase("EndpointSpec.Ports");
     confineHostConfig();
     for (const std::string& each : base::texts(given_["TaskTemplate.ContainerSpec"], "Env")) {
-      if (each.starts_with("VIRTUAL_") && each.find("{{") != each.npos)
-        refuseInPreview(subject_, "have a template in " + each.substr(0, each.find('=')));
+      const std::string name = each.substr(0, each.find('='));
+      if ((name.starts_with("VIRTUAL_") ? each : name).find("{{") != each.npos)
+        refuseInPreview(subject_, "have a template in the variable " + name);
     }
     const char* path = "TaskTemplate.ContainerSpec.Labels";
     if (textMembers(given_[path]).contains(std::string(services::sidekicksLabel)))
@@ -78,8 +70,17 @@ class PreviewService {
                                     ", which is external or has a name of its own");
   }
 
-  bool confineMounts() {
-    bool hasDropped = false;
+  void dropLabels(JsonEdit& json, std::string_view path) {
+    Labels given = textMembers(json[path]);
+    const auto isDropped = [this](const auto& each) {
+      const bool isKept = labels::isKeptInPreview(each.first, each.second);
+      if (!isKept) dropped_.insert(each.first);
+      return !isKept;
+    };
+    if (std::erase_if(given, isDropped) > 0) json.setLabels(path, given);
+  }
+
+  void confineMounts() {
     spec_.erase("TaskTemplate.ContainerSpec.Mounts");
     for (const Json& each : base::elements(given_["TaskTemplate.ContainerSpec.Mounts"])) {
       const std::string type(base::text(each, "Type")), source(base::text(each, "Source"));
@@ -89,15 +90,15 @@ class PreviewService {
       if (!at(each, "VolumeOptions.DriverConfig.Options").IsNull())
         refuseInPreview(subject_, "give the volume " + source + " driver options");
       JsonEdit mount(jsonText(each));
-      hasDropped |= dropProtectionLabels(mount, "VolumeOptions.Labels");
+      dropLabels(mount, "VolumeOptions.Labels");
       spec_.append("TaskTemplate.ContainerSpec.Mounts", mount);
     }
-    return hasDropped;
   }
 
   const std::string prefix_, subject_;
   const JsonEdit given_;
   JsonEdit spec_;
+  std::set<std::string> dropped_;  // the keys of labels
 };
 
 }  // namespace
