@@ -1,6 +1,7 @@
 """Stacks whose images are built, from a directory and from Git, by the real Compose and Buildx."""
 
 import os
+import signal
 
 import pytest
 from harness import plugin
@@ -229,3 +230,18 @@ def test_a_lost_builder_loses_no_image_and_no_commit(cluster, git, build_on):
     finally:
         two.host.mend()
         wait_until(lambda: set(one.states().values()) == set(two.states().values()) == {"ready"}, 60)
+
+
+def test_a_commit_is_built_again_after_the_builders_engine_has_died(cluster, git, build_on):
+    one, two, _ = cluster
+    build_on(two)
+    git.commit("engine", project("engine1"))
+    deploy(one, "shop", "--git", git.url("engine"), "--ca", git.ca, "--poll=5s")
+    git.commit("engine", project("engine2", "RUN sleep 8"))
+    assert await_build(one)["Node"] == two.name
+    wait_until(lambda: "RUN sleep 8" in plugin.run(one, "stack", "builds", "shop", await_build(one)["ID"])[0], 30)
+    two.host.stop(signal.SIGKILL)
+    try:
+        await_revision(one, "shop", 2)
+    finally:
+        two.host.up()

@@ -142,6 +142,11 @@ base::Task<> Builder::execute(Run& run) {
   } catch (const std::exception& error) {
     result = {503, error.what()};
   }
+  if (!result.ok() && result.code() < 500) {
+    const catalog::NodeReply ping =
+        co_await c_.nodeClient.get(catalog::NodeClient::here(), "/_ping");
+    if (!ping.done) result = {503, "its engine has stopped: " + result.why()};
+  }
   // Another node may have room, and the commit is not at fault.
   if (!result.ok() && reportsFullDisk(run.output.encode() + result.why()))
     result = {buildOutOfSpaceStatus, result.why()};

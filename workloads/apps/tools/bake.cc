@@ -23,6 +23,10 @@
 namespace apps {
 namespace {
 
+// gRPC's status, after Buildx's prefixes. The error of a step starts with "process".
+constexpr const char* lostEngineError =
+    "^((target [^ ]+|failed to [a-z ]+|rpc error): )*(code = )?Unavailable";
+
 std::string dockerConfigOf(const docker::RegistryAuths& auths) {
   JsonEdit config;
   for (const auto& [registry, encoded] : auths) {
@@ -135,6 +139,8 @@ base::Task<std::string> bake(docker::Engine& engine, const BuildJob& job, BakeRu
       RE2::PartialMatch(output.lastError(), "^(unknown flag: --allow|.*entitlement.*fs.read)"))
     throw base::ApiError(
         501, run.program + " is older than Buildx 0.19; set buildx_program to a newer one");
+  if (result.status != 0 && RE2::PartialMatch(output.lastError(), lostEngineError))
+    throw base::ApiError(503, "its engine has stopped: " + output.lastError());
   if (result.status != 0) throw base::ApiError(400, output.lastError());
   std::ostringstream metadata;
   metadata << std::ifstream(home.path() + "/metadata.json").rdbuf();
