@@ -24,11 +24,17 @@ void copyUnlessEmpty(base::JsonWriter& json, const rapidjson::Value* from,
 
 }  // namespace
 
+bool isIncompleteImage(std::string_view inspection) {
+  const rapidjson::Document image = base::parseJson(inspection);
+  const rapidjson::Value* rootFs = base::member(image, "RootFS");
+  return rootFs && !base::member(*rootFs, "Layers") && base::text(*rootFs, "Type").empty();
+}
+
 std::string imageContent(std::string_view inspection) {
   constexpr size_t hashDigits = 32;
   const rapidjson::Document image = base::parseJson(inspection);
   const rapidjson::Value* rootFs = base::member(image, "RootFS");
-  if (!rootFs) return {};
+  if (!rootFs || isIncompleteImage(inspection)) return {};
   const rapidjson::Value* config = base::member(image, "Config");
   base::JsonWriter json;
   json.object().member("Created", std::max<int64_t>(parseTime(base::text(image, "Created")), 0));
@@ -47,6 +53,7 @@ std::vector<std::string> imageLayers(std::string_view inspection) {
 }
 
 std::string imagePlatform(std::string_view inspection) {
+  if (isIncompleteImage(inspection)) return "unknown/unknown";
   const rapidjson::Document image = base::parseJson(inspection);
   std::string platform;
   for (const char* name : {"Os", "Architecture", "Variant"}) {

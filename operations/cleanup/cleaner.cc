@@ -11,6 +11,7 @@
 #include "base/url.h"
 #include "base/wall_clock.h"
 #include "docker/built_image.h"
+#include "docker/image_content.h"
 #include "operations/cleanup/image_removal.h"
 
 namespace cleanup {
@@ -144,7 +145,8 @@ base::Task<base::Status> Cleaner::remove(Candidate candidate, const CleanupSetti
     const std::optional<cluster::Node> node = c_.locator.node(each.node);
     catalog::NodeReply found;
     if (node) found = co_await c_.nodeClient.get(*node, "/images/" + each.id + "/json");
-    if (!found.done) co_return base::Status(409, "another node's copy could not be confirmed");
+    if (!found.done || docker::isIncompleteImage(found.body))
+      co_return base::Status(409, "another node's copy could not be confirmed");
   }
   const auto isStillRemovable = [&candidate](const Candidate& each) {
     return each.copy.id == candidate.copy.id && each.verdict.action != Verdict::Action::keep &&

@@ -6,6 +6,7 @@
 #include "base/url.h"
 #include "cluster/catalog/container_spec.h"
 #include "cluster/catalog/retiring_name.h"
+#include "docker/image_content.h"
 #include "docker/image_pull.h"
 #include "docker/short_id.h"
 #include "docker/status_text.h"
@@ -101,13 +102,13 @@ base::Task<> ContainerUpdates::apply(Watcher watcher, std::string digest) {
     history_.markPublished(watched, running);
     co_return;
   }
-  if (history_.isExcluded(watched, digest)) co_return;
   if (labels::notifiesOfImage(own)) {
     if (history_.report(watched, digest))
       notify_("image-available",
               "container " + name + " can be updated to " + image + "@" + digest);
     co_return;
   }
+  if (history_.isExcluded(watched, digest)) co_return;
   const std::string objection =
       co_await orchestrator_.localCreate.trust().whyReplacesBuild(image + "@" + digest, "", true);
   if (!objection.empty()) throw base::ApiError(409, objection);
@@ -187,6 +188,11 @@ base::Task<base::Status> ContainerUpdates::replace(cluster::Node node, WatchedCo
   if (!entry || !inspected.done || oldImage.status == 0)
     throw base::ApiError(503, "cannot inspect container " + container);
   if (!oldImage.done) co_return base::Status::failed("cannot inspect its image: " + oldImage.why());
+  // The container's own settings could not be told from the image's defaults.
+  if (docker::isIncompleteImage(oldImage.body))
+    co_return base::Status::failed(
+        "the engine has pulled its image incompletely, and cannot inspect it; update it with "
+        "\"docker compose up\", and upgrade the engine");
   if (const std::string why = whyTied(c_, orchestrator_.relocation, *entry); !why.empty())
     co_return base::Status::failed(why + "; update it with \"docker compose up\"");
   const base::Result<std::string> spec =

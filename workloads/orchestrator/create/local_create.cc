@@ -236,7 +236,8 @@ base::Task<base::HttpReply> LocalCreate::byCheckedImage(const CreateOrder& order
   if (!checked.ok()) co_return refused(checked.code(), checked.why());
   asked.body = asked.request.body();
   base::HttpReply made = co_await byEngineOnAll(order, asked);
-  if (made.status != 201 || order.platform.empty() || trusted.trustsLabels) co_return made;
+  if (made.status != 201 || trusted.trustsLabels) co_return made;
+  // The inspection lacks the labels of another platform's variant, and of an incomplete image.
   const std::string id(base::text(base::parseJson(made.body), "Id"));
   checked = co_await trust_.checkCreated(asked.request, id);
   if (checked.ok()) co_return made;

@@ -6,6 +6,7 @@
 #include "base/json.h"
 #include "base/text.h"
 #include "docker/asked_image.h"
+#include "docker/image_content.h"
 #include "docker/image_reference.h"
 #include "docker/protection.h"
 #include "labels/text.h"
@@ -101,7 +102,15 @@ std::string whyUnfitForPreview(std::string_view inspection, const docker::Create
            " from its image, because it must stay apart from production; set it in the Compose "
            "file";
   };
-  for (const auto& each : inheritedLabels(inspection, request)) {
+  if (docker::isIncompleteImage(inspection))
+    return "a preview cannot use this node's copy of its image, because the engine has pulled it "
+           "incompletely and does not show its labels; upgrade the engine";
+  // A container's record has a limited number of labels, and must include the preview's mark.
+  constexpr size_t maxInheritedLabels = 1'000;
+  const auto inherited = inheritedLabels(inspection, request);
+  if (inherited.size() > maxInheritedLabels)
+    return "the image of a preview cannot have more than 1000 labels";
+  for (const auto& each : inherited) {
     const std::string key = base::lowered(each.first);
     if (key.starts_with("traefik.") || key.starts_with("io.rancher.") ||
         (key.starts_with("io.drover.") && !key.starts_with("io.drover.health.")))

@@ -11,6 +11,7 @@
 #include "cluster/catalog/node_client.h"
 #include "cluster/catalog/unprotected.h"
 #include "docker/heads.h"
+#include "docker/image_content.h"
 #include "docker/image_pull.h"
 #include "docker/image_reference.h"
 #include "docker/member_mark.h"
@@ -259,7 +260,8 @@ base::Task<base::Status> ImageTrust::pin(docker::CreateRequest& request, Choice 
   const auto isRouteLabel = [](const auto& each) {
     return labels::targetOf(base::lowered(each.first)) == labels::Target::route;
   };
-  if (std::ranges::any_of(inheritedLabels(reply.body, request), isRouteLabel) ||
+  if (docker::isIncompleteImage(reply.body) ||
+      std::ranges::any_of(inheritedLabels(reply.body, request), isRouteLabel) ||
       std::ranges::any_of(base::texts(base::child(base::parseJson(reply.body), "Config"), "Env"),
                           [](const std::string& each) { return each.starts_with("VIRTUAL_HOST"); }))
     request.setLabel(docker::authorLabel, docker::memberAuthor);
