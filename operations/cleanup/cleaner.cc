@@ -239,15 +239,19 @@ base::Task<> Cleaner::removeUnusedNames() {
   }
 }
 
-// No registry has a built image, so one copy is too few.
+// No registry has a built image, so one copy is too few. Tasks ask for it by its name, which a copy
+// for another stack with the same sources does not have.
 base::Task<> Cleaner::restoreCopies() {
-  const Needs needs = needed_.ofServices();
+  const auto needed = needed_.namesOfServices();
   const Inventory inventory = needed_.inventory();
+  std::map<std::string, size_t> copiesByTag;
   for (const auto& [content, copy] : inventory) {
-    if (copy.node != c_.nodes.self() || !needs.contains(content) || inventory.count(content) > 1)
-      continue;
+    for (const std::string& tag : copy.tags) copiesByTag[tag]++;
+  }
+  for (const auto& [content, copy] : inventory) {
+    if (copy.node != c_.nodes.self()) continue;
     for (const std::string& tag : copy.tags) {
-      if (!docker::isBuiltImage(tag)) continue;
+      if (!docker::isBuiltImage(tag) || !needed.contains(tag) || copiesByTag[tag] > 1) continue;
       const base::Status copied = co_await base::statusOf(built_.secure(tag, ""));
       if (!copied.ok())
         c_.log.warn("a built image has only one copy", {{"image", tag}, {"reason", copied.why()}});

@@ -74,3 +74,20 @@ def test_a_shared_image_loses_the_names_that_no_service_has(one):
         assert one.has_image(kept) and one.has_image(listed)
     finally:
         one.docker("service", "rm", "shared")
+
+
+def test_a_needed_name_gets_a_second_copy_although_another_name_has_two(cluster):
+    one, two, _ = cluster
+    needed, other = (f"drover.invalid/{each}/web:1" for each in ("live", "stage"))
+    build(one, other)
+    one.docker("create", "--name=of-stage", f"--label=io.drover.node={two.name}", other)
+    one.direct.docker("tag", other, needed)
+    one.docker("service", "create", "--detach", "--no-resolve-image", "--replicas=0", "--name=live", needed)
+    try:
+        wait_until(lambda: sum(each.has_image(needed) for each in cluster) == 2, 90, every=1)
+        one.docker("service", "update", "--detach", "--no-resolve-image", "--image=drover.invalid/live/web:lost",
+                   "--replicas=1", "live")
+        wait_until(lambda: "has the built image" in one.docker("service", "ps", "--no-trunc", "live"), 30)
+    finally:
+        one.docker("service", "rm", "live")
+        one.docker("rm", "of-stage")

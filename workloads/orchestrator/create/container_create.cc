@@ -6,6 +6,7 @@
 #include "base/url.h"
 #include "cluster/catalog/node_client.h"
 #include "docker/asked_image.h"
+#include "docker/built_image.h"
 #include "docker/heads.h"
 #include "docker/image_pull.h"
 #include "docker/image_reference.h"
@@ -424,6 +425,12 @@ base::Task<base::Status> ContainerCreate::fetchOrPull(std::string image, cluster
   } catch (const std::exception& failed) {
     sent = base::Status::failed(failed.what());
   }
+  // No registry has a built image.
+  if (docker::isBuiltImage(image) && !sent.ok()) co_return sent;
+  if (docker::isBuiltImage(image))
+    co_return base::Status::failed(
+        "no node that is up has the built image " + image +
+        "; run \"docker drover stack deploy\" or \"docker drover stack sync\" to build it again");
   base::Status pulled;
   headers = here_.trust().pullHeaders(image, std::move(headers));
   if (to.self) {
