@@ -1,5 +1,6 @@
 """`docker compose up` with io.drover.update.order=start-first, and Compose containers that watch their image."""
 
+import json
 import time
 
 import pytest
@@ -7,7 +8,7 @@ from harness import plugin
 from harness.cluster import clustered
 from harness.engine import wait_until
 from harness.spanning import inside
-from harness.stacks import QUICK, compose_option, remove_all, run_in, stack, write
+from harness.stacks import QUICK, compose_option, git_server, remove_all, run_in, stack, write
 from test_cluster_balance import ENTRIES, Clients, answering
 
 pytestmark = pytest.mark.current_docker
@@ -253,3 +254,75 @@ def test_a_stack_follows_its_image_or_only_tells_of_it(cluster, tmp_path):
         assert run_in(two, "site_follows", "cat /built") == "newer"
     finally:
         remove_all(one)
+
+
+def test_a_failed_image_of_a_stack_does_not_return_with_that_of_another_service(cluster, tmp_path):
+    one = cluster[0]
+    images = {each: f"{one.host.address}:5000/pair-{each}:1" for each in ("web", "api")}
+    common = f"init: true, command: sh -c 'grep -v broken /built && sleep 1d', deploy: {QUICK}"
+    for image in images.values():
+        push(one, image, "old")
+    write(tmp_path, {"compose.yaml": "services:\n" + "".join(
+        f"  {name}: {{image: '{image}', {common}, labels: [io.drover.image.watch=1s]}}\n"
+        for name, image in images.items())})
+
+    def await_revision(*expected):
+        wait_until(lambda: tuple(stack(one, "pair")[each] for each in ("Revision", "State")) == expected, 90)
+
+    try:
+        plugin.run(one, "stack", "deploy", "pair", cwd=tmp_path, timeout=180)
+        push(one, images["web"], "broken")
+        await_revision(2, "failed")
+        push(one, images["api"], "new")
+        await_revision(3, "deployed")
+        assert [run_in(one, "pair_" + each, "cat /built") for each in images] == ["old", "new"]
+    finally:
+        remove_all(one)
+
+
+def test_a_commit_does_not_install_an_image_that_is_only_reported(lab, one, tmp_path):
+    image = f"{one.host.address}:5000/reported:1"
+    push(one, image, "old")
+
+    def files(version):
+        return {"compose.yaml": f"""services:
+  db: {{image: '{image}', init: true, command: sleep 1d, deploy: {QUICK},
+       labels: [io.drover.image.watch=1h, io.drover.image.action=notify]}}
+  web: {{image: '{image}', init: true, command: sleep {version}d, deploy: {QUICK}}}"""}
+
+    with git_server(lab.hosts[0], tmp_path, port=9445) as git:
+        git.commit("held", files(1))
+        try:
+            plugin.run(one, "stack", "deploy", "held", "--git", git.url("held") + "#main", "--ca", git.ca, "--poll=5s",
+                       timeout=180)
+            push(one, image, "new")
+            git.commit("held", files(2))
+            wait_until(lambda: [stack(one, "held")[each] for each in ("Revision", "State")] == [2, "deployed"], 90)
+            assert [run_in(one, "held_" + each, "cat /built") for each in ("db", "web")] == ["old", "new"]
+            plugin.run(one, "stack", "sync", "held", timeout=180)
+            assert run_in(one, "held_db", "cat /built") == "new"
+        finally:
+            remove_all(one)
+
+
+def test_an_incomplete_image_is_neither_copied_nor_taken_for_the_new_one(cluster, compose, tmp_path):
+    one, two, third = cluster
+    image = f"{one.host.address}:5000/incomplete:1"
+    # The containerd store gets the base layer uncompressed, and then skips it in a pull.
+    base = "uncompressed >/base\nRUN echo"
+    one.direct.docker("build", "--quiet", "--tag=base", "-", input=b"FROM busybox\nRUN echo uncompressed >/base")
+    one.docker("run", "--rm", f"--label=io.drover.node={two.name}", "base", "true")
+    push(one, image, base + " old")
+    two.direct.docker("pull", image)
+    if json.loads(two.direct.docker("image", "inspect", image))[0]["RootFS"].get("Layers"):
+        pytest.skip("this engine pulls every layer")
+    assert one.docker("run", "--rm", f"--label=io.drover.node={third.name}", image, "cat", "/built").endswith("old")
+
+    more = f"      io.drover.image.watch: 1s\n      io.drover.node: {two.name}\n"
+    write(tmp_path, {"compose.yaml": SHOP + more})
+    assert compose(one, "up", "--wait", VERSION="1", IMAGE=image).returncode == 0
+    push(one, image, base + " new")
+    wait_until(lambda: any("pulled its image incompletely" in each.log() for each in cluster), 60)
+    assert published(one) == "1 old"
+    assert compose(one, "up", "--wait", VERSION="1", IMAGE=image).returncode == 0
+    assert published(one) == "1 new"

@@ -113,6 +113,7 @@ base::Task<> GitSync::syncNewCommit(std::string name) {
   request.author = stack.git->author;
   request.version = stack.version();
   request.isSync = true;
+  request.keepsReportedImages = true;
   request.isRestricted = stack.git->isRestricted;
   request.git = stack.git;
   request.git->error.clear();

@@ -7,6 +7,7 @@
 #include "docker/pseudo_image.h"
 #include "docker/registry_auth.h"
 #include "labels/text.h"
+#include "labels/update_labels.h"
 
 namespace apps {
 namespace {
@@ -127,7 +128,10 @@ base::Task<> Checks::resolveImages(const Stack& stack, const DeployRequest& requ
     const std::string image = plainText(spec[imagePath]);
     const JsonEdit running = runningWith(name, image);
     auto lookup = lookups.find(image);
-    if (lookup != lookups.end() && lookup->second.done) {
+    const Labels own = textMembers(spec[taskLabelsPath]);
+    const bool isHeld = request.keepsReportedImages && !running[imagePath].IsNull() &&
+                        labels::notifiesOfImage({own.begin(), own.end()});
+    if (lookup != lookups.end() && lookup->second.done && !isHeld) {
       pinImage(spec, lookup->second.body);
       if (image.find('@') == image.npos)
         resolved.emplace(plainText(spec[imagePath]), stack.authFor(image));
@@ -146,7 +150,8 @@ base::Task<> Checks::resolveImages(const Stack& stack, const DeployRequest& requ
                    ", and it could not be looked up in its registry: " + lookup->second.why() +
                    "; correct the image's name, or let the nodes try to pull it "
                    "with --resolve-image never");
-    if (!running[imagePath].IsNull()) markRebuiltImage(name, running, spec, mode);
+    if (!running[imagePath].IsNull())
+      markRebuiltImage(name, running, spec, isHeld ? ResolveImages::changed : mode);
     if (isUnresolved)
       plan.warnings.push_back(
           "image " + image +

@@ -326,13 +326,15 @@ base::Task<bool> Planner::updateImage(std::string name, std::string image) {
   if (std::ranges::any_of(stack->revisions, hasFailedWithIt) ||
       std::ranges::adjacent_find(stack->revisions, undoesIt) != stack->revisions.end())
     co_return true;
-  const Revision current = stack->current();
-  // A new revision would also apply the changes of one that has not succeeded.
-  if (current.isUnderWay() ||
-      (current.state != Revision::State::deployed && current.author != request.author) ||
-      isStopped(service->spec))
+  // A new revision must not apply the changes of one that has failed. The watch leaves out its own,
+  // and waits for a user to correct theirs.
+  const Revision* good = &stack->current();
+  if (good->state == Revision::State::failed && good->author == request.author)
+    good = stack->lastGood();
+  if (!good || good->state != Revision::State::deployed || isStopped(service->spec))
     throw base::ApiError(
         503, "stack " + stack->name + " is stopped, or its last deploy has not succeeded");
+  const Revision current = *good;
   Draft draft = begin(request);
   draft.content = stacks_.content(current);
   if (!draft.content.specs.services.contains(name)) co_return false;

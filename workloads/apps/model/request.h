@@ -42,7 +42,8 @@ struct DeployRequest {
   std::string message;
   std::optional<bool> rollsBackOnFailure;  // unset: as in the current revision
   docker::Variables registryAuth;
-  bool isSync = false;  // new files that change no object are no revision
+  bool isSync = false;               // new files that change no object are no revision
+  bool keepsReportedImages = false;  // those of services with io.drover.image.action=notify
 };
 
 DeployRequest readDeployRequest(const catalog::ApiRequest& request, const api::Deploy& body);

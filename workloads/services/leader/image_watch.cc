@@ -1,5 +1,7 @@
 #include "workloads/services/leader/image_watch.h"
 
+#include <utility>
+
 #include "labels/update_labels.h"
 #include "workloads/services/spec/spec_json.h"
 
@@ -22,9 +24,11 @@ ImageWatch::ImageWatch(Parts parts)
 }
 
 std::vector<ImagePoller::Watcher> ImageWatch::watchers() {
-  std::erase_if(handled_, [this](const auto& each) {
+  const auto isGone = [this](const auto& each) {
     return !parts_.directory.services().contains(each.first);
-  });
+  };
+  std::erase_if(handled_, isGone);
+  std::erase_if(reported_, isGone);
   std::vector<ImagePoller::Watcher> all;
   for (const auto& [id, service] : parts_.directory.services()) {
     if (service.asked.watch.count() == 0) continue;
@@ -41,8 +45,8 @@ base::Task<> ImageWatch::apply(ImagePoller::Watcher watcher, std::string digest)
     co_return;
   const std::string name = known->asked.name, image = watcher.image.familiar() + "@" + digest;
   if (onlyNotifies(*known)) {
-    if (notify_) notify_("service " + name + " can be updated to " + image);
-    handled_[watcher.id] = std::move(digest);
+    if (std::exchange(reported_[watcher.id], digest) != digest && notify_)
+      notify_("service " + name + " can be updated to " + image);
     co_return;
   }
   bool isDeployed = false;

@@ -36,7 +36,8 @@ class ImageWatch {
   Parts parts_;
   std::function<void(std::string)> notify_;
   DeployInStack deployInStack_;
-  std::map<std::string, std::string> handled_;  // by service, the last digest that was acted on
+  // By service, the last digest that was deployed, and the last one that was only reported.
+  std::map<std::string, std::string> handled_, reported_;
   ImagePoller poller_;
 };
 
