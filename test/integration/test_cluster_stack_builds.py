@@ -242,6 +242,7 @@ def test_a_commit_is_built_again_after_the_builders_engine_has_died(cluster, git
     wait_until(lambda: "RUN sleep 8" in plugin.run(one, "stack", "builds", "shop", await_build(one)["ID"])[0], 30)
     two.host.stop(signal.SIGKILL)
     try:
-        await_revision(one, "shop", 2)
+        wait_until(lambda: stack(one, "shop")["Revision"] == 2, 90, what=lambda: builds(one))
     finally:
         two.host.up()
+    await_revision(one, "shop", 2)
