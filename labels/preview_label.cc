@@ -38,7 +38,6 @@ constexpr auto keysOfPreviews = std::to_array<std::string_view>({"com.docker.swa
                                                                  "io.drover.spread-by",
                                                                  "io.drover.strategy",
                                                                  "io.drover.update",
-                                                                 "io.drover.volumes",
                                                                  "io.drover.whitelist",
                                                                  "io.rancher.health_check"});
 
@@ -46,6 +45,8 @@ constexpr auto keysOfPreviews = std::to_array<std::string_view>({"com.docker.swa
 
 bool isKeptInPreview(std::string_view key, std::string_view value) {
   const std::string lowerKey = lowered(key);
+  // drover would manage such a volume, and keep it when the preview is removed.
+  if (lowerKey == "io.drover.volumes") return !equalIgnoringCase(trimmed(value), "move");
   const auto startsKey = [&lowerKey](std::string_view each) { return lowerKey.starts_with(each); };
   const auto namesKey = [&](std::string_view each) {
     return startsKey(each) && (lowerKey.size() == each.size() || lowerKey[each.size()] == '.');

@@ -1,6 +1,7 @@
 #include "ingress/routing/preview_isolation.h"
 
 #include <algorithm>
+#include <array>
 #include <map>
 #include <set>
 #include <utility>
@@ -17,8 +18,20 @@ const std::string* previewOf(const Served& served) {
   return served.facts ? catalog::findLabel(served.facts->labels, labels::previewLabel) : nullptr;
 }
 
+// Sign-in servers use such headers to tell who the visitor is. Others can hold a token or a
+// password.
+bool namesVisitor(const labels::Part& header) {
+  const std::string name = labels::lowered(header.text);
+  return std::ranges::any_of(
+      std::to_array<std::string_view>({"-user", "-username", "-name", "-email", "-groups", "-uid"}),
+      [&name](std::string_view each) { return name.ends_with(each); });
+}
+
 bool addsToRequest(const labels::Step& step) {
   using enum labels::Step::Kind;
+  if (step.kind == forwardAuth)
+    return !step.words[5].empty() &&
+           !std::ranges::all_of(labels::parts(step.words[5]), namesVisitor);
   return (step.kind == requestHeader && !step.words[1].empty()) || step.kind == addPrefix ||
          step.kind == replacePath || step.kind == replacePathRegex;
 }

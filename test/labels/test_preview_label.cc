@@ -16,6 +16,8 @@ Test(preview_label, a_preview_keeps_only_labels_without_effects_on_others) {
         "io.drover.route-to", "io.drover.backup.target", "io.drover.nodes", "IO.drover.lock",
         "io.rancher.service.external_dns", "com.docker.compose.project"})
     cr_expect_not(labels::isKeptInPreview(key, "x"), "%s", key);
+  cr_expect(labels::isKeptInPreview("io.drover.volumes", "empty"));
+  cr_expect_not(labels::isKeptInPreview("io.drover.volumes", "Move"));
   cr_expect(labels::isKeptInPreview("io.drover.external-dns", "false"));
   cr_expect(labels::isKeptInPreview("io.rancher.service.external_dns", "never"));
 }

@@ -350,6 +350,12 @@ Test(route_names, a_preview_gets_no_request_header_from_another_application) {
   const std::string key = "traefik.http.middlewares.key.headers.customrequestheaders.X-Key";
   addLabeled(all, facts, "A",
              {{key, "of-production"},
+              {"traefik.http.middlewares.sso.forwardauth.address", "http://auth.example/"},
+              {"traefik.http.middlewares.sso.forwardauth.authresponseheaders",
+               "Remote-User, Remote-Email"},
+              {"traefik.http.middlewares.token.forwardauth.address", "http://auth.example/"},
+              {"traefik.http.middlewares.token.forwardauth.authresponseheaders",
+               "Remote-User, Authorization"},
               {"traefik.http.middlewares.both.chain.middlewares", "office,key"},
               {"traefik.http.middlewares.office.ipallowlist.sourcerange", "10.0.0.0/8"}});
   addLabeled(all, facts, "B", {{key, "of-q"}, {"io.drover.preview", "q"}});
@@ -365,9 +371,10 @@ Test(route_names, a_preview_gets_no_request_header_from_another_application) {
     cr_assert(own != routes.end());
     return *own;
   };
-  for (const char* each : {"key", "key@docker", "both", "key@q", "key@A"})
+  for (const char* each : {"key", "key@docker", "both", "key@q", "key@A", "token"})
     cr_expect(previewRoute(each).problem.find("adds to requests") != std::string::npos, "%s", each);
   cr_expect(previewRoute("office").problem.empty());
+  cr_expect(previewRoute("sso").problem.find("adds to requests") == std::string::npos);
 
   addLabeled(all, facts, "D", {{key, "of-sibling"}, {"io.drover.preview", "p"}});
   cr_expect_eq(previewRoute("key").steps.at(0).words.at(1), "of-sibling");
