@@ -79,6 +79,11 @@ Cleaner::Cleaner(catalog::Context& c, const NeededImages& needed, apps::BuiltIma
 }
 
 void Cleaner::noteArrival(const std::string& image, bool isPulled) {
+  // A create then pulls the digest, for the engine to learn it. The containerd store makes that a
+  // second image, whose ID is the digest.
+  if (const size_t at = image.find('@'); at != std::string::npos)
+    ledger_.try_emplace(image.substr(at + 1),
+                        LedgerEntry{.origin = Origin::pulled, .lastUsed = base::unixTime()});
   controller_.spawn(recordArrival(image, isPulled));
 }
 
@@ -86,8 +91,14 @@ void Cleaner::noteArrival(const std::string& image, bool isPulled) {
 base::Task<> Cleaner::recordArrival(std::string image, bool isPulled) {
   const catalog::NodeReply found = co_await c_.nodeClient.get(
       catalog::NodeClient::here(), "/images/" + base::encodeQueryValue(image) + "/json");
-  if (!found.done) co_return;
-  const std::string id(base::text(base::parseJson(found.body), "Id"));
+  std::string id(found.done ? base::text(base::parseJson(found.body), "Id") : "");
+  // A copy does not have the digest by which it was asked for.
+  std::vector<std::string> originals;
+  if (id.empty()) originals = co_await c_.locator.imageIds(image);
+  for (const std::string& original : originals) {
+    if (id.empty()) id = c_.locator.imageIdOn(c_.nodes.self(), original);
+  }
+  if (id.empty()) co_return;
   const auto [entry, isNew] = ledger_.try_emplace(id);
   LedgerEntry& own = entry->second;
   const int64_t now = base::unixTime();

@@ -91,3 +91,18 @@ def test_a_needed_name_gets_a_second_copy_although_another_name_has_two(cluster)
     finally:
         one.docker("service", "rm", "live")
         one.docker("rm", "of-stage")
+
+
+def test_a_copy_by_digest_is_removed_when_no_service_needs_it(cluster):
+    one = cluster[0]
+    image = f"{one.host.address}:5000/pinned:1"
+    build(one, image)
+    one.direct.docker("push", image)
+    one.docker("service", "create", "--quiet", "--mode=global", "--name=pinned", "--init", image, "sleep", "1d")
+    ids = {each: each.direct.docker("ps", "--format={{.ID}}", "--filter=name=pinned") for each in cluster[1:]}
+    ids = {node: node.direct.docker("inspect", "--format={{.Image}}", each) for node, each in ids.items()}
+    assert all("image fetched" in each.log() for each in ids)
+    one.docker("service", "rm", "pinned")
+    wait_until(lambda: plugin.run(one, "cleanup") and not any(node.has_image(each) for node, each in ids.items()),
+               30, every=0.5, what=lambda: plugin.run(one, "cleanup", "--dry-run"))
+    assert one.has_image(image)
