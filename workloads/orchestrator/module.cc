@@ -6,6 +6,10 @@
 namespace orchestrator {
 namespace {
 
+// A copy from the other image store has a new ID, which a create by digest finds only in its
+// record.
+constexpr base::milliseconds arrivedImageIsRecordedWithin(10'000);
+
 api::FailoverPlan forecastFailover(const Healing& healing, const cluster::Nodes& nodes,
                                    const docker::Query& query) {
   const std::string name = query.value("node");
@@ -31,7 +35,7 @@ Module::Module(catalog::Context& c, scheduler::Module& placement, volumes::Modul
           c.loop, c.engine, c.nodes, c.causality, c.locator, c.publisher.images(), c.records, c.log,
           [&c] {
             c.publisher.imagesChanged();
-            return c.publisher.published();
+            return c.publisher.published(arrivedImageIsRecordedWithin);
           },
           [this](cluster::Node source) { return catchUp.with({std::move(source)}); }),
       layerExports(c.loop, c.engine, stateDir),
