@@ -53,7 +53,7 @@ std::vector<std::string> imageLayers(std::string_view inspection) {
 }
 
 std::string imagePlatform(std::string_view inspection) {
-  if (isIncompleteImage(inspection)) return "unknown/unknown";
+  if (isIncompleteImage(inspection)) return std::string(incompleteImagePlatform);
   const rapidjson::Document image = base::parseJson(inspection);
   std::string platform;
   for (const char* name : {"Os", "Architecture", "Variant"}) {

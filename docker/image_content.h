@@ -23,7 +23,8 @@ std::string imageContent(std::string_view inspection);
 std::vector<std::string> imageLayers(std::string_view inspection);
 
 // Returns "os/architecture" or "os/architecture/variant", or an empty string. An incomplete image
-// has "unknown/unknown", which no node runs, so it is never the source of a copy.
+// has a platform that no node runs, so it is never the source of a copy.
+inline constexpr std::string_view incompleteImagePlatform = "unknown/unknown";
 std::string imagePlatform(std::string_view inspection);
 
 }  // namespace docker

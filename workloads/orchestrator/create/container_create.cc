@@ -8,6 +8,7 @@
 #include "docker/asked_image.h"
 #include "docker/built_image.h"
 #include "docker/heads.h"
+#include "docker/image_content.h"
 #include "docker/image_pull.h"
 #include "docker/image_reference.h"
 #include "docker/member_mark.h"
@@ -55,6 +56,16 @@ base::Task<> admitToDefaultNetwork(const ImageTrust& trust, const docker::Create
     throw base::ApiError(403, "network " + request.networkMode() +
                                   " is protected, so only an admin can use it; name another "
                                   "network, or set the label io.drover.network=host");
+}
+
+// `locator` must outlive the task.
+base::Task<bool> hasIncompleteCopy(catalog::Locator& locator, std::string image) {
+  if (locator.recordedImages(image).empty()) co_return false;
+  const catalog::Locator::Holders holders =
+      co_await locator.holders(catalog::Kind::image, inPath(image));
+  co_return std::ranges::any_of(holders.platforms, [](const auto& each) {
+    return each.second == docker::incompleteImagePlatform;
+  });
 }
 
 }  // namespace
@@ -261,6 +272,17 @@ base::Task<CreateAttempt> ContainerCreate::createOn(
   if (order.leaveToEngine) isThere = co_await hasImage(image, node);
   Brought brought;
   if (!isThere) brought = co_await bringImage(image, node, order.platform);
+  // Compose does not pull after a 404, because it has seen the image in the cluster.
+  bool needsPull = !isThere && !brought.done && brought.fault.empty() && order.platform.empty();
+  if (needsPull) needsPull = co_await hasIncompleteCopy(locator_, image);
+  if (needsPull) {
+    const base::Status pulled = co_await fetchOrPull(image, node, order.headers);
+    brought.done = pulled.ok();
+    if (!pulled.ok())
+      brought.fault = "the copy of image " + image + " on another node is incomplete, and node " +
+                      node.name + " cannot pull it: " + pulled.why() + "; run \"docker pull " +
+                      image + "\"";
+  }
   if (brought.done) {
     made = co_await attemptOn(node, order, reservation, claimed);
   } else if (!brought.fault.empty()) {
