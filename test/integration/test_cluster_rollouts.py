@@ -256,26 +256,33 @@ def test_a_stack_follows_its_image_or_only_tells_of_it(cluster, tmp_path):
         remove_all(one)
 
 
-def test_a_failed_image_of_a_stack_does_not_return_with_that_of_another_service(cluster, tmp_path):
+def test_a_new_image_in_a_stack_changes_no_other_service_after_a_failure(cluster, tmp_path):
     one = cluster[0]
-    images = {each: f"{one.host.address}:5000/pair-{each}:1" for each in ("web", "api")}
-    common = f"init: true, command: sh -c 'grep -v broken /built && sleep 1d', deploy: {QUICK}"
+    images = {each: f"{one.host.address}:5000/trio-{each}:1" for each in ("web", "api", "mail")}
     for image in images.values():
         push(one, image, "old")
-    write(tmp_path, {"compose.yaml": "services:\n" + "".join(
-        f"  {name}: {{image: '{image}', {common}, labels: [io.drover.image.watch=1s]}}\n"
-        for name, image in images.items())})
+    common = "init: true, command: sh -c 'grep -v broken /built && sleep 1d', labels: [io.drover.image.watch=1s]"
+    rolls_back = "{update_config: {monitor: 4s, failure_action: rollback}, rollback_config: {monitor: 1ms}}"
+    write(tmp_path, {"compose.yaml": f"""services:
+  web: {{image: '{images["web"]}', {common}, deploy: {rolls_back}}}
+  api: {{image: '{images["api"]}', {common}, deploy: {QUICK}}}
+  mail: {{image: '{images["mail"]}', {common}, deploy: {{update_config: {{monitor: 4s}}}}}}"""})
 
-    def await_revision(*expected):
-        wait_until(lambda: tuple(stack(one, "pair")[each] for each in ("Revision", "State")) == expected, 90)
+    def pushed(service, text, *revision):
+        push(one, images[service], text)
+        wait_until(lambda: tuple(stack(one, "trio")[each] for each in ("Revision", "State")) == revision, 90)
 
     try:
-        plugin.run(one, "stack", "deploy", "pair", cwd=tmp_path, timeout=180)
-        push(one, images["web"], "broken")
-        await_revision(2, "failed")
-        push(one, images["api"], "new")
-        await_revision(3, "deployed")
-        assert [run_in(one, "pair_" + each, "cat /built") for each in images] == ["old", "new"]
+        plugin.run(one, "stack", "deploy", "trio", cwd=tmp_path, timeout=180)
+        pushed("web", "broken", 2, "failed")
+        pushed("api", "new", 3, "deployed")
+        assert [run_in(one, "trio_" + each, "cat /built") for each in images] == ["old", "new", "old"]
+
+        pushed("mail", "broken", 4, "failed")
+        push(one, images["api"], "newer")
+        wait_until(lambda: any("service trio_mail has paused" in each.log() for each in cluster), 30)
+        pushed("mail", "new", 6, "deployed")
+        assert [run_in(one, "trio_" + each, "cat /built") for each in images] == ["old", "newer", "new"]
     finally:
         remove_all(one)
 
@@ -316,7 +323,10 @@ def test_an_incomplete_image_is_neither_copied_nor_taken_for_the_new_one(cluster
     two.direct.docker("pull", image)
     if json.loads(two.direct.docker("image", "inspect", image))[0]["RootFS"].get("Layers"):
         pytest.skip("this engine pulls every layer")
-    assert one.docker("run", "--rm", f"--label=io.drover.node={third.name}", image, "cat", "/built").endswith("old")
+    # Unlike the CLI, Compose does not pull after a create that finds no image.
+    created = one.api.post("/containers/create", {"Image": image, "Labels": {"io.drover.node": third.name}})
+    assert created.status == 201, created.body
+    one.docker("rm", created.json()["Id"])
 
     more = f"      io.drover.image.watch: 1s\n      io.drover.node: {two.name}\n"
     write(tmp_path, {"compose.yaml": SHOP + more})
@@ -326,3 +336,21 @@ def test_an_incomplete_image_is_neither_copied_nor_taken_for_the_new_one(cluster
     assert published(one) == "1 old"
     assert compose(one, "up", "--wait", VERSION="1", IMAGE=image).returncode == 0
     assert published(one) == "1 new"
+
+
+def test_a_failed_migration_holds_back_the_services_with_the_same_image(one, tmp_path):
+    image = f"{one.host.address}:5000/migrated:1"
+    push(one, image, "old")
+    common = f"image: '{image}', init: true, labels: [io.drover.image.watch=1s]"
+    write(tmp_path, {"compose.yaml": f"""services:
+  migrate: {{{common}, command: grep -v broken /built, restart: 'no'}}
+  web: {{{common}, command: sleep 1d, deploy: {QUICK},
+        depends_on: {{migrate: {{condition: service_completed_successfully}}}}}}"""})
+    try:
+        plugin.run(one, "stack", "deploy", "app", cwd=tmp_path, timeout=180)
+        for text, revision, served in (("broken", [2, "failed"], "old"), ("new", [3, "deployed"], "new")):
+            push(one, image, text)
+            wait_until(lambda: [stack(one, "app")[each] for each in ("Revision", "State")] == revision, 90)
+            assert run_in(one, "app_web", "cat /built") == served
+    finally:
+        remove_all(one)

@@ -5,6 +5,7 @@
 
 #include "base/sandbox.h"
 #include "docker/project_search.h"
+#include "labels/update_labels.h"
 #include "workloads/apps/model/json_edit.h"
 #include "workloads/apps/model/loopback.h"
 #include "workloads/apps/model/lost_variables.h"
@@ -56,6 +57,43 @@ void warnOfExistingVolumes(const catalog::ObjectIndex& held, std::string_view ri
           !held.holders(docker::ObjectKind::volume, name).empty() && warned.insert(name).second)
         draft.plan.warnings.push_back(("volume " + name + " exists, and ").append(risk));
     }
+  }
+}
+
+constexpr const char* serviceImagePath = "TaskTemplate.ContainerSpec.Image";
+
+// Returns the services that the watch updates to `pinned`, a name with a tag and a digest.
+std::vector<std::string> servicesFollowing(const std::string& pinned, const StackSpecs& specs) {
+  const auto tagOf = [](const std::string& image) { return image.substr(0, image.find('@')); };
+  std::vector<std::string> names;
+  for (const auto& [name, text] : specs.services) {
+    const JsonEdit spec(text);
+    const Labels given = textMembers(spec["TaskTemplate.ContainerSpec.Labels"]);
+    const labels::Labels own(given.begin(), given.end());
+    const std::string image = plainText(spec[serviceImagePath]);
+    // A file that names a digest has it in this label too.
+    const bool asksForDigest = base::text(spec["Labels"], stackImageLabel).find('@') != image.npos;
+    if (tagOf(image) == tagOf(pinned) && !asksForDigest && labels::imageWatchOf(own).count() > 0 &&
+        !labels::notifiesOfImage(own))
+      names.push_back(name);
+  }
+  return names;
+}
+
+// After a failed update of an image, the other services must get neither that image again, nor an
+// older one than they run.
+void keepLiveImages(const Stacks& stacks, const std::vector<std::string>& updated,
+                    StackSpecs& specs) {
+  for (auto& [name, spec] : specs.services) {
+    const services::Service* live = stacks.service(name);
+    if (!live || std::ranges::count(updated, name) > 0) continue;
+    if (live->status.isPaused())
+      throw base::ApiError(503, "the update of service " + name +
+                                    " has paused; push a working image, or roll the stack back");
+    if (live->status.isRollback())
+      spec = JsonEdit(spec)
+                 .setText(serviceImagePath, plainText(JsonEdit(live->spec)[serviceImagePath]))
+                 .text();
   }
 }
 
@@ -309,16 +347,15 @@ base::Task<bool> Planner::updateImage(std::string name, std::string image) {
   DeployRequest request;
   request.stack = stack->name;
   request.author = "image watch";
-  request.message = "new image " + image + " for " + name;
+  request.message = "new image " + image + " for ";
   request.isRestricted = stack->current().isRestricted;
   request.isSync = true;
   const auto hasFailedWithIt = [&request](const Revision& each) {
-    return each.state == Revision::State::failed && each.message == request.message;
+    return each.state == Revision::State::failed && each.message.starts_with(request.message);
   };
   const auto hasImage = [&](const Revision& each) {
     const auto specs = stacks_.content(each).specs.services;
-    return specs.contains(name) &&
-           plainText(JsonEdit(specs.at(name))["TaskTemplate.ContainerSpec.Image"]) == image;
+    return specs.contains(name) && plainText(JsonEdit(specs.at(name))[serviceImagePath]) == image;
   };
   const auto undoesIt = [&hasImage](const Revision& before, const Revision& after) {
     return after.rollbackTo != 0 && hasImage(before) && !hasImage(after);
@@ -326,24 +363,29 @@ base::Task<bool> Planner::updateImage(std::string name, std::string image) {
   if (std::ranges::any_of(stack->revisions, hasFailedWithIt) ||
       std::ranges::adjacent_find(stack->revisions, undoesIt) != stack->revisions.end())
     co_return true;
-  // A new revision must not apply the changes of one that has failed. The watch leaves out its own,
-  // and waits for a user to correct theirs.
-  const Revision* good = &stack->current();
-  if (good->state == Revision::State::failed && good->author == request.author)
-    good = stack->lastGood();
-  if (!good || good->state != Revision::State::deployed || isStopped(service->spec))
+  const Revision current = stack->current();
+  const bool hasOwnFailure =
+      current.state == Revision::State::failed && current.author == request.author;
+  // A new revision would also apply the changes of a user's revision that has not succeeded.
+  if ((current.state != Revision::State::deployed && !hasOwnFailure) || isStopped(service->spec))
     throw base::ApiError(
         503, "stack " + stack->name + " is stopped, or its last deploy has not succeeded");
-  const Revision current = *good;
   Draft draft = begin(request);
   draft.content = stacks_.content(current);
   if (!draft.content.specs.services.contains(name)) co_return false;
+  // One revision keeps the order of depends_on, and a failure or a rollback concerns all of them.
+  std::vector<std::string> updated = servicesFollowing(image, draft.content.specs);
+  if (updated.empty()) co_return true;
+  request.message += base::joined(updated);
+  if (hasOwnFailure) keepLiveImages(stacks_, updated, draft.content.specs);
   draft.revision.commit = current.commit;
   draft.revision.origin = current.origin;
   draft.revision.rollsBackOnFailure = current.rollsBackOnFailure;
   draft.redaction = redactionFor(current, draft.content.source);
-  std::string& spec = draft.content.specs.services.at(name);
-  spec = JsonEdit(spec).setText("TaskTemplate.ContainerSpec.Image", image).text();
+  for (const std::string& each : updated) {
+    std::string& spec = draft.content.specs.services.at(each);
+    spec = JsonEdit(spec).setText(serviceImagePath, image).text();
+  }
   try {
     co_await plan(request, draft);
     co_await store(request, draft);

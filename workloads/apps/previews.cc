@@ -168,6 +168,7 @@ DeployRequest Previews::requestFor(const PreviewSet& set, const Preview& preview
     request.source.variables[name] = replaced(value, "{name}", previewName(preview.ref));
   if (const Stack* own = stacks_.find(request.stack)) {
     request.isSync = own->current().error.empty();
+    request.keepsReportedImages = true;
     for (const auto& each : stacks_.content(own->current()).source.variables) {
       if (!set.variables.contains(each.first)) request.unset.insert(each.first);
     }
