@@ -280,7 +280,7 @@ def test_a_new_image_in_a_stack_changes_no_other_service_after_a_failure(cluster
 
         pushed("mail", "broken", 4, "failed")
         push(one, images["api"], "newer")
-        wait_until(lambda: any("service trio_mail has paused" in each.log() for each in cluster), 30)
+        wait_until(lambda: any("service trio_mail has not completed" in each.log() for each in cluster), 30)
         pushed("mail", "new", 6, "deployed")
         assert [run_in(one, "trio_" + each, "cat /built") for each in images] == ["old", "newer", "new"]
     finally:
@@ -338,19 +338,53 @@ def test_an_incomplete_image_is_neither_copied_nor_taken_for_the_new_one(cluster
     assert published(one) == "1 new"
 
 
-def test_a_failed_migration_holds_back_the_services_with_the_same_image(one, tmp_path):
-    image = f"{one.host.address}:5000/migrated:1"
-    push(one, image, "old")
-    common = f"image: '{image}', init: true, labels: [io.drover.image.watch=1s]"
+def test_a_failed_migration_holds_back_the_stack_and_does_not_run_again(cluster, tmp_path):
+    one = cluster[0]
+    image, other = (f"{one.host.address}:5000/{each}:1" for each in ("migrated", "beside"))
+    for each in (image, other):
+        push(one, each, "old")
+    common = "init: true, labels: [io.drover.image.watch=1s]"
     write(tmp_path, {"compose.yaml": f"""services:
-  migrate: {{{common}, command: grep -v broken /built, restart: 'no'}}
-  web: {{{common}, command: sleep 1d, deploy: {QUICK},
+  api: {{image: '{other}', {common}, command: sleep 1d, deploy: {QUICK}}}
+  migrate: {{image: '{image}', {common}, command: grep -v broken /built, restart: 'no'}}
+  web: {{image: '{image}', {common}, command: sleep 1d, deploy: {QUICK},
         depends_on: {{migrate: {{condition: service_completed_successfully}}}}}}"""})
+
+    def await_revision(*revision):
+        wait_until(lambda: tuple(stack(one, "app")[each] for each in ("Revision", "State")) == revision, 90)
+        return [run_in(one, "app_" + each, "cat /built") for each in ("api", "web")]
+
     try:
         plugin.run(one, "stack", "deploy", "app", cwd=tmp_path, timeout=180)
-        for text, revision, served in (("broken", [2, "failed"], "old"), ("new", [3, "deployed"], "new")):
-            push(one, image, text)
-            wait_until(lambda: [stack(one, "app")[each] for each in ("Revision", "State")] == revision, 90)
-            assert run_in(one, "app_web", "cat /built") == served
+        push(one, image, "broken")
+        assert await_revision(2, "failed") == ["old", "old"]
+        push(one, other, "new")
+        wait_until(lambda: any("job app_migrate has not completed" in each.log() for each in cluster), 30)
+        push(one, image, "new")
+        assert await_revision(4, "deployed") == ["new", "new"]
     finally:
         remove_all(one)
+
+
+def test_a_service_whose_file_names_a_digest_is_not_watched(one, tmp_path):
+    name = f"{one.host.address}:5000/by-digest"
+    push(one, name + ":latest", "old")
+    digest = one.api.get(f"/distribution/{name}:latest/json").json()["Descriptor"]["digest"]
+    common = f"init: true, command: sleep 1d, labels: [io.drover.image.watch=1s], deploy: {QUICK}"
+    images = {"bare": f"{name}@{digest}", "tagged": f"{name}:latest@{digest}", "follows": name}
+    write(tmp_path, {"compose.yaml": "services:\n" + "".join(
+        f"  {service}: {{image: '{image}', {common}}}\n" for service, image in images.items())})
+
+    def is_old(service):
+        return digest in one.api.get("/services/" + service).json()["Spec"]["TaskTemplate"]["ContainerSpec"]["Image"]
+
+    try:
+        one.docker("stack", "deploy", "--detach", "-c", tmp_path / "compose.yaml", "pinned")
+        push(one, name + ":latest", "new")
+        wait_until(lambda: not is_old("pinned_follows"), 60)
+        push(one, name + ":latest", "newer")  # the check before it has then reached every service
+        newer = one.api.get(f"/distribution/{name}:latest/json").json()["Descriptor"]["digest"]
+        wait_until(lambda: newer in one.docker("service", "inspect", "pinned_follows"), 90)
+        assert is_old("pinned_bare") and is_old("pinned_tagged")
+    finally:
+        one.docker("stack", "rm", "pinned")

@@ -14,6 +14,17 @@ bool onlyNotifies(const Service& service) {
   return labels::notifiesOfImage({own.begin(), own.end()});
 }
 
+// Clients pin every image to a digest, but keep its tag, and a stack's label has what the user
+// wrote.
+bool asksForDigest(const Service& service) {
+  const rapidjson::Document spec = base::parseJson(service.spec);
+  const std::optional<docker::ImageReference> image = docker::parseImageReference(
+      base::text(part(part(spec, "TaskTemplate"), "ContainerSpec"), "Image"));
+  const std::string_view written = base::text(part(spec, "Labels"), "com.docker.stack.image");
+  return image && !image->digest.empty() &&
+         (image->tag.empty() || written.ends_with(image->digest));
+}
+
 }  // namespace
 
 ImageWatch::ImageWatch(Parts parts)
@@ -31,7 +42,7 @@ std::vector<ImagePoller::Watcher> ImageWatch::watchers() {
   std::erase_if(reported_, isGone);
   std::vector<ImagePoller::Watcher> all;
   for (const auto& [id, service] : parts_.directory.services()) {
-    if (service.asked.watch.count() == 0) continue;
+    if (service.asked.watch.count() == 0 || asksForDigest(service)) continue;
     if (std::optional<docker::ImageReference> image = imageAskedFor(service))
       all.push_back({id, *image, service.auth, service.asked.watch, service.status.isUnderWay()});
   }
