@@ -9,6 +9,7 @@ from harness.cluster import clustered
 from harness.engine import wait_until
 from harness.stacks import (QUICK, await_revision, buildx_option, compose_option, deploy, git_server, remove_all,
                             run_in, stack, write)
+from test_cluster_rollouts import push
 
 pytestmark = pytest.mark.current_docker
 SECRET = "s3cret-Of-The-Build"
@@ -246,3 +247,23 @@ def test_a_commit_is_built_again_after_the_builders_engine_has_died(cluster, git
     finally:
         two.host.up()
     await_revision(one, "shop", 2)
+
+
+def test_a_new_image_during_a_build_loses_neither_the_commit_nor_the_image(cluster, git):
+    one = cluster[0]
+    image = f"{one.host.address}:5000/beside-build:1"
+
+    def files(*args):
+        own = project(*args)
+        watched = f"db: {{image: '{image}', init: true, command: sleep 1d, labels: [io.drover.image.watch=1s]}}, "
+        return own | {"compose.yaml": own["compose.yaml"].replace("services: {", "services: {" + watched)}
+
+    push(one, image, "old")
+    git.commit("both", files("both1"))
+    plugin.run(one, "stack", "deploy", "shop", *from_git(git, "both"), timeout=180)
+    git.commit("both", files("both2", "RUN sleep 12"))
+    with plugin.started(one, "stack", "sync", "shop") as sync:
+        await_build(one)
+        push(one, image, "new")
+        assert sync.wait(180) == 0
+    assert [run_in(one, "shop_app", "cat /version"), run_in(one, "shop_db", "cat /built")] == ["both2", "new"]

@@ -139,6 +139,10 @@ base::Task<> GitSync::syncNewCommit(std::string name) {
     if (stack.git->hasErrorOfCommit()) co_return;
   } catch (const base::ApiError& failure) {
     if (failure.status() == buildCanceledStatus) co_return;
+    if (const Stack* now = stacks_.find(name); now && now->hasWatchRevisionAfter(stack.version())) {
+      syncing_[name] = true;
+      co_return;
+    }
     error = failure.what();
     // A failure of the server or of the cluster is not the commit's, which is tried again.
     if (failure.status() < 500 && request.git->commit != commit) {

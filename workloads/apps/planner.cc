@@ -87,13 +87,12 @@ void keepLiveImages(const Stacks& stacks, const std::vector<std::string>& update
   for (auto& [name, spec] : specs.services) {
     const services::Service* live = stacks.service(name);
     if (!live || std::ranges::count(updated, name) > 0) continue;
-    if (live->status.isPaused())
-      throw base::ApiError(503, "the update of service " + name +
-                                    " has paused; push a working image, or roll the stack back");
-    if (live->status.isRollback())
-      spec = JsonEdit(spec)
-                 .setText(serviceImagePath, plainText(JsonEdit(live->spec)[serviceImagePath]))
-                 .text();
+    if (isUnfinished(live))
+      throw base::ApiError(
+          503, (services::isJob(live->asked.mode) ? "job " : "the update of service ") + name +
+                   " has not completed; push a working image, or roll the stack back");
+    const std::string running = plainText(JsonEdit(live->spec)[serviceImagePath]);
+    spec = JsonEdit(spec).setText(serviceImagePath, running).text();
   }
 }
 
@@ -346,7 +345,7 @@ base::Task<bool> Planner::updateImage(std::string name, std::string image) {
   if (!service || !stack) co_return false;
   DeployRequest request;
   request.stack = stack->name;
-  request.author = "image watch";
+  request.author = imageWatchAuthor;
   request.message = "new image " + image + " for ";
   request.isRestricted = stack->current().isRestricted;
   request.isSync = true;
@@ -354,8 +353,9 @@ base::Task<bool> Planner::updateImage(std::string name, std::string image) {
     return each.state == Revision::State::failed && each.message.starts_with(request.message);
   };
   const auto hasImage = [&](const Revision& each) {
-    const auto specs = stacks_.content(each).specs.services;
-    return specs.contains(name) && plainText(JsonEdit(specs.at(name))[serviceImagePath]) == image;
+    return std::ranges::any_of(stacks_.content(each).specs.services, [&image](const auto& spec) {
+      return plainText(JsonEdit(spec.second)[serviceImagePath]) == image;
+    });
   };
   const auto undoesIt = [&hasImage](const Revision& before, const Revision& after) {
     return after.rollbackTo != 0 && hasImage(before) && !hasImage(after);
@@ -370,6 +370,9 @@ base::Task<bool> Planner::updateImage(std::string name, std::string image) {
   if ((current.state != Revision::State::deployed && !hasOwnFailure) || isStopped(service->spec))
     throw base::ApiError(
         503, "stack " + stack->name + " is stopped, or its last deploy has not succeeded");
+  // The deploy that waits for the build would find the stack changed.
+  if (builds_.isRunning(stack->name))
+    throw base::ApiError(503, "stack " + stack->name + " is being built");
   Draft draft = begin(request);
   draft.content = stacks_.content(current);
   if (!draft.content.specs.services.contains(name)) co_return false;

@@ -87,6 +87,26 @@ Test(stack, the_last_good_revision_outlasts_ten_failures) {
   cr_expect(stack.revisions.size() == maxRevisions && stack.lastGood()->number == 2);
 }
 
+Test(stack, revisions_of_the_image_watch_do_not_displace_a_rollback_or_a_failure) {
+  Stack stack;
+  const auto add = [&stack](const char* author, Revision::State state, uint64_t rollbackTo = 0) {
+    Revision revision;
+    revision.author = author;
+    revision.state = state;
+    revision.rollbackTo = rollbackTo;
+    stack.add(revision);
+  };
+  add("user", Revision::State::deployed);
+  add(imageWatchAuthor, Revision::State::deployed);
+  add("user", Revision::State::deployed, 1);
+  add(imageWatchAuthor, Revision::State::failed);
+  for (int i = 0; i < 30; i++) add(imageWatchAuthor, Revision::State::deployed);
+  cr_expect_eq(stack.revisions.size(), maxRevisions);
+  cr_expect(!stack.find(1) && stack.find(2) && stack.find(3) && stack.find(4) && stack.find(28));
+  for (int i = 0; i < 30; i++) add(imageWatchAuthor, Revision::State::failed);
+  cr_expect(stack.revisions.size() == maxRevisions && stack.lastGood()->number == 34);
+}
+
 // Later releases must read these.
 Test(stack, the_stored_forms_stay_readable) {
   const std::string stack =

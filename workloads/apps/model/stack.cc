@@ -94,6 +94,19 @@ void writeSpecMap(base::JsonWriter& json, const char* name, const Labels& specs)
   json.endObject();
 }
 
+std::ptrdiff_t indexToDrop(const Stack& stack) {
+  const std::vector<Revision>& all = stack.revisions;
+  const auto rejectsImage = [&all](size_t i) {
+    return all[i].state == Revision::State::failed || all[i].rollbackTo != 0 ||
+           all[i + 1].rollbackTo != 0;
+  };
+  // The later half stays in any case.
+  for (size_t i = 0; stack.current().author == imageWatchAuthor && i <= maxRevisions / 2; i++) {
+    if (&all[i] != stack.lastGood() && !rejectsImage(i)) return static_cast<std::ptrdiff_t>(i);
+  }
+  return stack.lastGood() == &all.front() ? 1 : 0;
+}
+
 }  // namespace
 
 const Revision* Stack::find(uint64_t number) const {
@@ -115,8 +128,11 @@ void Stack::add(Revision revision) {
   if (!revisions.empty() && current().isUnderWay())
     revisions.back().state = Revision::State::superseded;
   revisions.push_back(std::move(revision));
-  if (revisions.size() > maxRevisions)
-    revisions.erase(revisions.begin() + (lastGood() == &revisions.front() ? 1 : 0));
+  if (revisions.size() > maxRevisions) revisions.erase(revisions.begin() + indexToDrop(*this));
+}
+
+bool Stack::hasWatchRevisionAfter(uint64_t number) const {
+  return version() > number && current().author == imageWatchAuthor;
 }
 
 std::string Stack::authFor(std::string_view image) const {

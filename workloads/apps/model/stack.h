@@ -56,6 +56,8 @@ struct Content {
 
 using ReplicaCounts = std::map<std::string, uint64_t>;  // by service
 
+inline constexpr const char* imageWatchAuthor = "image watch";
+
 struct Revision {
   enum class State { applying, converging, deployed, failed, superseded };
 
@@ -114,7 +116,10 @@ struct Stack {
   const Revision* find(uint64_t number) const;
   // Returns the last revision before the current one that was deployed, or nullptr.
   const Revision* lastGood() const;
-  // Numbers and appends a revision. The oldest is dropped, unless it is the last good one.
+  // Returns whether the image watch has made the current revision, and it is later than `number`.
+  bool hasWatchRevisionAfter(uint64_t number) const;
+  // Numbers and appends a revision. The oldest is dropped, unless it is the last good one. A
+  // revision of the image watch also spares those that tell the watch which images to leave out.
   void add(Revision revision);
   // Returns the credentials for an image, or an empty string.
   std::string authFor(std::string_view image) const;
