@@ -47,9 +47,9 @@ def test_psql_reaches_its_database_by_name(cluster):
     for name in ("shop", "blog"):
         router = tls_router(name, f"{name}.example", 5432, "db,websecure")
         labels = [f"--label={key}={value}" for key, value in router.items()]
-        one.docker("run", "-d", here, *labels, "--tmpfs=/data",
+        one.docker("run", "-d", here, *labels, "--tmpfs=/data", "--tmpfs=/log",
                    f"--env=SERVER={SERVER.strip()} -c cluster_name={name}", IMAGE,
-                   "sh", "-c", 'chown postgres /data; exec su postgres -c "export PATH=$PATH; $SERVER"')  # fmt: skip
+                   "sh", "-c", 'chown postgres /data /log; exec su postgres -c "export PATH=$PATH; $SERVER"')
 
     def reached(name, port):
         target = f"host={name}.example hostaddr=127.0.0.1 port={port} user=postgres sslmode=require connect_timeout=10"
