@@ -68,7 +68,7 @@ labels::Middleware rejectionFor(const std::string& reference, std::string name) 
           {{labels::Step::Kind::refuse,
             {"middleware " + reference +
                  " of another application adds to requests, and a preview must not see that; "
-                 "define it in the preview's Compose file",
+                 "use another middleware for previews",
              "mistake"}}}};
 }
 

@@ -161,3 +161,18 @@ def test_a_preview_whose_route_is_on_its_service_has_its_own_backends(one, git):
     wait_until(lambda: answering(one, host) == "next", 30, what="the preview's host name")
     assert {(answering(one, host), answering(one, "shop.example")) for _ in range(6)} == {("next", "production")}
     assert "@" + preview["Stack"] in plugin.run(one, "lb", "ls")[0]
+
+
+def test_a_preview_gets_no_exception_of_its_environment(one, git):
+    plugin.run(one, "stack", "preview", "enable", "shop", "--set=HOST={name}.example")
+    git.git("shop", "checkout", "-b", "asking")
+    plugin.run(one, "env", "update", "default", "--force", "--allow=external", "--allow=cap=SYS_ADMIN")
+    asks = "labels: [traefik.http.middlewares.o.forwardauth.address=http://shop.example/, "
+    try:
+        for old, new in (("labels: [", asks), ("init: true", "cap_add: [SYS_ADMIN]")):
+            files = site("asking")
+            git.commit("shop", files | {"compose.yaml": files["compose.yaml"].replace(old, new)})
+            error = plugin.error(one, "stack", "preview", "add", "shop", "--ref=asking", timeout=180)
+            assert "without exceptions" in error and "--allow" not in error
+    finally:
+        plugin.run(one, "env", "update", "default", "--disallow=external", "--disallow=cap=SYS_ADMIN")

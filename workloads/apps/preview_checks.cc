@@ -115,6 +115,8 @@ void confinePreview(const Site& site, const StackAccess& access, Draft& draft) {
   const std::string& stack = draft.stack.name;
   std::ranges::move(confineSpecs(stack, draft.content.specs),
                     std::back_inserter(draft.plan.warnings));
+  if (const std::string why = access.whyNotInPreview(draft.content.specs); !why.empty())
+    throw base::ApiError(400, "a preview has the limits of a member without exceptions: " + why);
   const allowlist::Verdict verdict = access.judge(draft.content.specs);
   if (!verdict.isAllowed())
     throw base::ApiError(400, "a preview has the limits of a member: " + verdict.refusal);

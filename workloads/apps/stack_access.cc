@@ -7,6 +7,7 @@
 #include "cluster/catalog/unprotected.h"
 #include "workloads/apps/catalog_object.h"
 #include "workloads/apps/model/json_edit.h"
+#include "workloads/services/spec/service_rules.h"
 #include "workloads/services/spec/spec_json.h"
 #include "workloads/services/store/protection_warnings.h"
 
@@ -101,6 +102,21 @@ allowlist::Verdict StackAccess::judge(const StackSpecs& specs) const {
       add(name, allowlist::checkBody(allowlist::Body::data, data.spec, rules));
   }
   return whole;
+}
+
+// An admin grants exceptions to members, and not to everyone who can push a branch.
+std::string StackAccess::whyNotInPreview(const StackSpecs& specs) const {
+  allowlist::Rules rules = site_.context.restrictions.rules;
+  std::erase_if(rules.exceptions, [](const std::string& each) {
+    return each != "gpus" && !each.starts_with("runtime=") && !each.starts_with("log-driver=");
+  });
+  const services::NetworkName asWritten = [](const std::string& name) { return name; };
+  for (const auto& [name, spec] : specs.services) {
+    const std::string refusal = services::checkService(serviceOf(spec), asWritten, rules).refusal;
+    // The rest of a refusal recommends the exception.
+    if (!refusal.empty()) return name + ": " + refusal.substr(0, refusal.find("; "));
+  }
+  return {};
 }
 
 void StackAccess::requireAllowed(const std::string& stack, const Revision& revision) const {

@@ -38,6 +38,8 @@ class StackAccess {
 
   // Applies the allow-list to all parts.
   allowlist::Verdict judge(const StackSpecs& specs) const;
+  // Returns what a service needs an exception for that previews do not get, or an empty string.
+  std::string whyNotInPreview(const StackSpecs& specs) const;
 
  private:
   base::Task<> admit(const StackSpecs& wanted, const Change& change) const;
