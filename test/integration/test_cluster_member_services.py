@@ -597,7 +597,8 @@ def test_a_protected_container_moves_with_the_image_that_it_had(cluster, member,
     build(one, "fake", "planted")
     one.docker("run", "--detach", "--init", PRIVILEGE, "--name=agent", f"--env=constraint:node==~{home.name}",
                "--label=io.drover.reschedule=on-node-failure", image, "sleep", "1d")
-    assert home.direct.get("/containers/agent/json").status == 200
+    image_id = home.direct.get("/containers/agent/json").json()["Image"]
+    is_incomplete = not home.direct.get(f"/images/{image_id}/json").json()["RootFS"].get("Layers")
     publish(one, image, "newer")
     member.docker("tag", "fake", image)
     one.docker("node", "update", "--availability=drain", home.name)
@@ -608,7 +609,7 @@ def test_a_protected_container_moves_with_the_image_that_it_had(cluster, member,
     finally:
         one.docker("node", "update", "--availability=active", home.name)
     # The containerd image store can export a pulled image without some layers. The registry's is then pulled.
-    is_lost = any(f"from node {home.name}: " in each.log() for each in cluster)
+    is_lost = is_incomplete or any(f"from node {home.name}: " in each.log() for each in cluster)
     assert not is_lost or home.direct.get("/info").json()["Driver"] == "overlayfs"
     assert one.docker("exec", "agent", "cat", "/v") == ("newer" if is_lost else "genuine")
     assert one.docker("inspect", "--format={{.Config.Image}}", "agent") == image

@@ -323,10 +323,10 @@ def test_an_incomplete_image_is_neither_copied_nor_taken_for_the_new_one(cluster
     two.direct.docker("pull", image)
     if json.loads(two.direct.docker("image", "inspect", image))[0]["RootFS"].get("Layers"):
         pytest.skip("this engine pulls every layer")
-    # Unlike the CLI, Compose does not pull after a create that finds no image.
-    created = one.api.post("/containers/create", {"Image": image, "Labels": {"io.drover.node": third.name}})
-    assert created.status == 201, created.body
-    one.docker("rm", created.json()["Id"])
+    run = "run", "--rm", f"--label=io.drover.node={third.name}", image, "true"
+    assert "has pulled it incompletely" in two.cli(*run).stderr.decode()
+    two.docker("pull", image)
+    two.docker(*run)
 
     more = f"      io.drover.image.watch: 1s\n      io.drover.node: {two.name}\n"
     write(tmp_path, {"compose.yaml": SHOP + more})

@@ -272,17 +272,6 @@ base::Task<CreateAttempt> ContainerCreate::createOn(
   if (order.leaveToEngine) isThere = co_await hasImage(image, node);
   Brought brought;
   if (!isThere) brought = co_await bringImage(image, node, order.platform);
-  // Compose does not pull after a 404, because it has seen the image in the cluster.
-  bool needsPull = !isThere && !brought.done && brought.fault.empty() && order.platform.empty();
-  if (needsPull) needsPull = co_await hasIncompleteCopy(locator_, image);
-  if (needsPull) {
-    const base::Status pulled = co_await fetchOrPull(image, node, order.headers);
-    brought.done = pulled.ok();
-    if (!pulled.ok())
-      brought.fault = "the copy of image " + image + " on another node is incomplete, and node " +
-                      node.name + " cannot pull it: " + pulled.why() + "; run \"docker pull " +
-                      image + "\"";
-  }
   if (brought.done) {
     made = co_await attemptOn(node, order, reservation, claimed);
   } else if (!brought.fault.empty()) {
@@ -292,6 +281,15 @@ base::Task<CreateAttempt> ContainerCreate::createOn(
   } else {
     if (wanted_.size() >= maxWanted) wanted_.clear();
     wanted_[docker::listedImageName(image)] = {node.id, loop_.now() + wantedFor};
+    const bool isIncomplete = co_await hasIncompleteCopy(locator_, image);
+    // The registry's tag may mean another image than the one that the user has seen.
+    if (isIncomplete && !isThere)
+      made.reply = {
+          503, docker::jsonHead(503, local_.commonHeaders()),
+          docker::errorBody(
+              "image " + image + " cannot be copied to node " + node.name +
+              ", because another node's engine has pulled it incompletely; run \"docker pull " +
+              image + "\" to use the registry's")};
   }
   co_return made;
 }
