@@ -5,6 +5,18 @@
 #include "base/hash.h"
 
 namespace cleanup {
+namespace {
+
+// Services ask for a digest, which a copy from another node may never have learned. The containerd
+// store also lists the ID of each tagged image as a digest, whether or not a registry has it.
+bool hasDigestsOf(const Copy& other, const Copy& copy) {
+  return std::ranges::all_of(copy.digests, [&](const std::string& each) {
+    return (each.ends_with(copy.id) && !copy.tags.empty()) ||
+           std::ranges::count(other.digests, each) > 0;
+  });
+}
+
+}  // namespace
 
 std::vector<Copy> earlierCopies(const Inventory& inventory, const Copy& copy) {
   const auto rankOf = [](const Copy& each) {
@@ -15,7 +27,7 @@ std::vector<Copy> earlierCopies(const Inventory& inventory, const Copy& copy) {
   for (auto each = first; each != last; ++each) {
     const Copy& other = each->second;
     if (rankOf(other) < rankOf(copy) && std::ranges::includes(other.tags, copy.tags) &&
-        std::ranges::count(earlier, other.node, &Copy::node) == 0)
+        hasDigestsOf(other, copy) && std::ranges::count(earlier, other.node, &Copy::node) == 0)
       earlier.push_back(other);
   }
   return earlier;

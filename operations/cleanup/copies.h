@@ -26,7 +26,7 @@ using Inventory = std::multimap<std::string, Copy>;
 
 inline constexpr size_t copiesOfNeededImage = 2;
 
-// Returns the copies on other nodes that come before this one and have all of its tags.
+// Returns the copies on other nodes that come before this one and have its tags and digests.
 std::vector<Copy> earlierCopies(const Inventory& inventory, const Copy& copy);
 
 }  // namespace cleanup

@@ -61,6 +61,9 @@ void NeededImages::addReference(const std::string& image, const std::string& rea
   std::vector<std::string> ids = c_.locator.recordedImages(image);
   if (ids.empty()) ids = c_.locator.recordedImages(image.substr(0, image.find('@')));
   for (const std::string& each : ids) needs.emplace(contentOf(each), reason);
+  // An incomplete image has no names in its record, and its ID is its digest.
+  if (const size_t at = image.find('@'); at != std::string::npos)
+    needs.emplace(contentOf(image.substr(at + 1)), reason);
   // A record lists only some names of an image that many stacks share.
   if (docker::isBuiltImage(image)) needs.emplace(image.substr(image.rfind(':') + 1), reason);
 }

@@ -106,6 +106,18 @@ Test(cleanup_copies, a_copy_counts_once_for_each_node_and_only_with_all_tags) {
   }
 }
 
+Test(cleanup_copies, a_copy_without_the_digest_does_not_replace_one_that_has_it) {
+  const cleanup::Copy a{test::node('a'), "sha256:1", "x"}, b{test::node('b'), "sha256:2", "x"};
+  const cleanup::Inventory all{{"x", a}, {"x", b}};
+  cr_expect_eq(earlierCopies(all, a).size() + earlierCopies(all, b).size(), 1u);
+  for (cleanup::Copy each : {a, b}) {
+    for (const std::string& digest : {each.id, std::string("sha256:9")}) {
+      each.digests = {"app@" + digest};
+      cr_expect(earlierCopies(all, each).empty());
+    }
+  }
+}
+
 Test(cleanup_ledger, what_cannot_be_read_counts_as_a_users_image) {
   using enum cleanup::Origin;
   const cleanup::Ledger ledger{{"a", {pulled, {"app:1"}, 5, true}}, {"b", {copied, {}, 6}}};
