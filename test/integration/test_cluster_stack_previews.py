@@ -132,7 +132,8 @@ def test_a_preview_neither_reaches_nor_joins_a_traefik_service_of_production(one
     assert {(answering(one, host), answering(one, "shop.example")) for _ in range(6)} == {("next", "production")}
 
 
-@pytest.mark.parametrize("line", ["ENV VIRTUAL_HOST=shop.example", "LABEL io.drover.lb.other.host=shop.example"])
+@pytest.mark.parametrize("line", ["ENV VIRTUAL_HOST=shop.example", "LABEL io.drover.lb.other.host=shop.example",
+                                  "LABEL com.docker.compose.config-hash=x"])
 def test_a_preview_takes_no_route_from_its_image(one, git, line):
     plugin.run(one, "stack", "preview", "enable", "shop", "--set=HOST={name}.example")
     git.git("shop", "checkout", "-b", "routed")
@@ -176,3 +177,15 @@ def test_a_preview_gets_no_exception_of_its_environment(one, git):
             assert "without exceptions" in error and "--allow" not in error
     finally:
         plugin.run(one, "env", "update", "default", "--disallow=external", "--disallow=cap=SYS_ADMIN")
+
+
+def test_a_preview_has_the_limits_of_its_environment(one, git):
+    plugin.run(one, "stack", "preview", "enable", "shop", "--set=HOST={name}.example")
+    git.git("shop", "checkout", "-b", "many")
+    files = site("many")
+    git.commit("shop", files | {"compose.yaml": files["compose.yaml"].replace("deploy: {", "deploy: {replicas: 7, ")})
+    plugin.run(one, "env", "update", "default", "--limit=containers=6")
+    try:
+        assert "containers=6" in plugin.error(one, "stack", "preview", "add", "shop", "--ref=many", timeout=180)
+    finally:
+        plugin.run(one, "env", "update", "default", "--limit=containers=5000")

@@ -207,6 +207,8 @@ base::Task<> Planner::plan(const DeployRequest& request, Draft& draft) {
   draft.plan.drift = overwrittenDrift(findDrift(live.specs, stacks_.sinceDeployed(draft.stack)),
                                       draft.plan.changes);
   if (request.isRestricted) co_await judge(request, wanted, draft);
+  if (!request.isRestricted && isPreview(site_.context.store, request.stack))
+    access_.requireRoom(wanted, draft.plan.changes, encode(draft.content).size());
   if (!draft.plan.refusals.empty()) co_return;
   co_await checks_.check(wanted, live.specs, request.liftsProtection, draft.plan);
   if (!request.isRestricted) {
@@ -283,6 +285,10 @@ base::Task<> Planner::store(const DeployRequest& request, Draft& draft) {
 }
 
 base::Task<api::Plan> Planner::deploy(DeployRequest request) {
+  if (!base::hasLandlock() && isPreview(site_.context.store, request.stack))
+    throw base::ApiError(403,
+                         "this node cannot deploy previews, because without Landlock in its kernel "
+                         "a branch could read the host's files");
   if (request.isRestricted && !base::hasLandlock())
     throw base::ApiError(
         403,

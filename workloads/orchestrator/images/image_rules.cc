@@ -19,6 +19,15 @@ bool isWholeImageId(std::string_view text) {
   return text.size() == 64 && text.find_first_not_of("0123456789abcdef") == text.npos;
 }
 
+// Compose gives these labels to the images that it builds. With its other ones, `docker compose
+// exec` and `cp` would take the container for one of that project.
+bool marksComposeContainer(std::string_view key) {
+  constexpr std::string_view prefix = "com.docker.compose.";
+  if (!key.starts_with(prefix)) return false;
+  key.remove_prefix(prefix.size());
+  return key != "project" && key != "service" && key != "version" && key != "image.builder";
+}
+
 }  // namespace
 
 allowlist::Verdict judgeRequest(const docker::CreateRequest& request,
@@ -113,6 +122,7 @@ std::string whyUnfitForPreview(std::string_view inspection, const docker::Create
   for (const auto& each : inherited) {
     const std::string key = base::lowered(each.first);
     if (key.starts_with("traefik.") || key.starts_with("io.rancher.") ||
+        key.starts_with("com.docker.swarm.") || marksComposeContainer(key) ||
         (key.starts_with("io.drover.") && !key.starts_with("io.drover.health.")))
       return refusal("label " + each.first);
   }
