@@ -11,7 +11,7 @@ namespace {
 // store also lists the ID of each tagged image as a digest, whether or not a registry has it.
 bool hasDigestsOf(const Copy& other, const Copy& copy) {
   return std::ranges::all_of(copy.digests, [&](const std::string& each) {
-    return (each.ends_with(copy.id) && !copy.tags.empty()) ||
+    return (each.ends_with(copy.id) && !copy.tags.empty() && !copy.isPinnedById) ||
            std::ranges::count(other.digests, each) > 0;
   });
 }

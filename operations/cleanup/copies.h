@@ -20,6 +20,7 @@ struct Copy {
   std::string content;              // docker/image_content.h, or else the ID
   std::set<std::string> tags = {};  // without those that mean another image by now
   std::vector<std::string> digests = {};
+  bool isPinnedById = false;  // a service or a revision has its ID as the digest of its image
 };
 // The images of the nodes that are up, by their content.
 using Inventory = std::multimap<std::string, Copy>;

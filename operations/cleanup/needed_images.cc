@@ -31,6 +31,11 @@ std::string NeededImages::contentOf(const std::string& id) const {
 }
 
 Inventory NeededImages::inventory() const {
+  std::set<std::string> pinned;
+  for (const auto& [name, reason] : namesOfServices()) {
+    if (const size_t at = name.find('@'); at != std::string::npos)
+      pinned.insert(name.substr(at + 1));
+  }
   Inventory all;
   for (const cluster::Node& node : c_.nodes.nodes()) {
     if (!node.up) continue;
@@ -41,6 +46,7 @@ Inventory NeededImages::inventory() const {
                         if (!facts) return;
                         Copy copy{node.id, key.substr(catalog::imageKind.prefix.size()), ""};
                         copy.content = contentOf(copy.id);
+                        copy.isPinnedById = pinned.contains(copy.id);
                         for (size_t i = 0; i < facts->names.size(); i++) {
                           const std::string& name = facts->names[i];
                           if (i >= facts->tags) {

@@ -21,6 +21,7 @@ class NeededImages {
                const apps::Stacks& stacks)
       : c_(c), services_(services), stacks_(stacks) {}
 
+  // Throws like ofServices().
   Inventory inventory() const;
   // The images of the current and previous spec of each service, and of each stored revision.
   // Throws base::ApiError while the content of a revision has not arrived.

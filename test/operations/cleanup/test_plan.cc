@@ -116,6 +116,15 @@ Test(cleanup_copies, a_copy_without_the_digest_does_not_replace_one_that_has_it)
       cr_expect(earlierCopies(all, each).empty());
     }
   }
+
+  // The containerd store lists the ID of a tagged image as its digest.
+  const auto replaceable = [&](bool isPinned) {
+    const cleanup::Copy c{a.node, a.id, "x", {"app:1"}, {"app@" + a.id}, isPinned},
+        d{b.node, b.id, "x", {"app:1"}, {"app@" + b.id}, isPinned};
+    const cleanup::Inventory tagged{{"x", c}, {"x", d}};
+    return earlierCopies(tagged, c).size() + earlierCopies(tagged, d).size();
+  };
+  cr_expect(replaceable(false) == 1 && replaceable(true) == 0);
 }
 
 Test(cleanup_ledger, what_cannot_be_read_counts_as_a_users_image) {
