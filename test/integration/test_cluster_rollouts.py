@@ -388,3 +388,30 @@ def test_a_service_whose_file_names_a_digest_is_not_watched(one, tmp_path):
         assert is_old("pinned_bare") and is_old("pinned_tagged")
     finally:
         one.docker("stack", "rm", "pinned")
+
+
+def test_a_new_leader_does_not_undo_the_rollback_of_a_service(cluster):
+    one = cluster[0]
+    image = f"{one.host.address}:5000/undone:1"
+    push(one, image, "old")
+    one.docker("service", "create", "--quiet", "--name=undone", "--init", "--container-label=io.drover.image.watch=1s",
+               "--update-monitor=1ms", "--rollback-monitor=1ms", image, "sleep", "1d")
+
+    def update_state():
+        return one.api.get("/services/undone").json().get("UpdateStatus", {}).get("State")
+
+    try:
+        push(one, image, "bad")
+        wait_until(lambda: update_state() == "completed", 60)
+        one.docker("service", "rollback", "--quiet", "undone")
+        for node in cluster:
+            node.stop()
+        for node in cluster:
+            node.start()
+        wait_until(lambda: any("service undone was rolled back" in each.log() for each in cluster), 60)
+        assert run_in(one, "undone", "cat /built") == "old"
+        push(one, image, "new")
+        wait_until(lambda: update_state() == "completed", 60)
+        assert run_in(one, "undone", "cat /built") == "new"
+    finally:
+        one.docker("service", "rm", "undone")

@@ -51,6 +51,7 @@ std::vector<ImagePoller::Watcher> ImageWatch::watchers() {
 
 base::Task<> ImageWatch::apply(ImagePoller::Watcher watcher, std::string digest) {
   const Service* known = parts_.directory.service(watcher.id).object;
+  const bool isFirstCheck = handled_.try_emplace(watcher.id).second;
   if (!known || known->status.isUnderWay() || handled_[watcher.id] == digest ||
       imageAskedFor(*known) != watcher.image || pinnedDigestOf(*known) == digest)
     co_return;
@@ -60,9 +61,13 @@ base::Task<> ImageWatch::apply(ImagePoller::Watcher watcher, std::string digest)
       notify_("service " + name + " can be updated to " + image);
     co_return;
   }
+  // Only an earlier leader knew which image the rollback has undone.
+  const bool mayBeUndone = isFirstCheck && known->status.isRollback();
   bool isDeployed = false;
   if (deployInStack_) isDeployed = co_await deployInStack_(name, image);
-  if (!isDeployed) {
+  if (!isDeployed && mayBeUndone) {
+    if (notify_) notify_("service " + name + " was rolled back, and is not updated to " + image);
+  } else if (!isDeployed) {
     const base::Result<ImageUpdate::Found> found =
         co_await parts_.images.apply(watcher.id, watcher.image, digest);
     found.status().throwIfFailed();
