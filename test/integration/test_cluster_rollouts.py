@@ -415,3 +415,17 @@ def test_a_new_leader_does_not_undo_the_rollback_of_a_service(cluster):
         assert run_in(one, "undone", "cat /built") == "new"
     finally:
         one.docker("service", "rm", "undone")
+
+
+def test_a_container_keeps_its_fixed_address_on_a_network_of_the_engine(one, compose, tmp_path):
+    image = f"{one.host.address}:5000/fixed:1"
+    push(one, image, "old")
+    one.direct.docker("network", "create", "--subnet=192.168.78.0/24", "lan")
+    write(tmp_path, {"compose.yaml": f"""services:
+  web: {{image: '{image}', container_name: shop, init: true, command: sleep 1d, labels: [io.drover.image.watch=1s],
+        networks: {{lan: {{ipv4_address: 192.168.78.26}}}}}}
+networks: {{lan: {{external: true}}}}"""})
+    assert compose(one, "up", "--wait").returncode == 0
+    push(one, image, "new")
+    wait_until(lambda: containers(one) == ["shop"] and one.cli("exec", "shop", "cat", "/built").stdout == b"new\n", 60)
+    assert "192.168.78.26" in one.docker("exec", "shop", "ip", "address")

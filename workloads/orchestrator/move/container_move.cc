@@ -272,6 +272,8 @@ base::Task<base::Status> ContainerMove::goBack(const Members& members) {
 base::Task<base::Status> ContainerMove::handOver(std::vector<FixedAddress> fixed,
                                                  cluster::Node from, std::string container,
                                                  cluster::NodeId to) {
+  // An update stays on its node, where the address may also belong to a network of the engine.
+  if (from.id == to) co_return base::Status();
   for (const FixedAddress& each : fixed) {
     base::JsonWriter json;
     json.object().member("network", each.network).member("address", each.address);
