@@ -98,8 +98,10 @@ constexpr Key keyTable[] = {
      "receives no requests until it is given a weight.",
      readElsewhere},
     {drover, containerLabel, "io.drover.preview", Target::none, "stack name",
-     "Set on the tasks of a [preview](../guides/builds.md#previews). The container is refused if "
-     "its image would add routes or labels of drover.",
+     "Set on the tasks and networks of a [preview](../guides/builds.md#previews). The container is "
+     "refused if "
+     "its image would add routes or labels of drover. The network cannot reach the cloud's "
+     "metadata service.",
      readElsewhere},
     {drover, containerLabel, "io.drover.preview.hosts", Target::none, "comma-separated host names",
      "Set on the tasks of a preview. The load balancer ignores their routes for any other host.",

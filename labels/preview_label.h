@@ -1,6 +1,6 @@
 #pragma once
 
-// The label that marks the tasks of a preview stack, and what it changes. Pure.
+// The label that marks the tasks and networks of a preview stack, and what it changes. Pure.
 
 #include <string_view>
 

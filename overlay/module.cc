@@ -49,7 +49,8 @@ Module::Module(catalog::Context& c, const NetworkSettings& given, const cluster:
                      [this] { return dns->fallbackServers(); },
                      [&c] { return c.publisher.published(); }}),
       service({c, c.nodeClient, c.claims, c.store, c.objects, networks, localNetworks, dataPath,
-               settings, [&c] { return c.agent.config().options; }}) {
+               settings, [&c] { return c.agent.config().options; }}),
+      previewBuilds(c, dataPath) {
   networks.follow(c.feed);
   hostNetworks.follow(c.feed);
   addresses.follow(c.feed);

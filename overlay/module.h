@@ -13,6 +13,7 @@
 #include "overlay/network_addresses.h"
 #include "overlay/network_parts.h"
 #include "overlay/network_service.h"
+#include "overlay/preview_builds.h"
 
 namespace overlay {
 
@@ -41,6 +42,7 @@ struct Module {
   ContainerSandboxes sandboxes;
   NetworkParts localNetworks;
   NetworkService service;
+  PreviewBuilds previewBuilds;
 };
 
 }  // namespace overlay

@@ -11,9 +11,9 @@
 #include "base/poll.h"
 #include "base/private_file.h"
 #include "cluster/wall_clock.h"
+#include "labels/preview_label.h"
 #include "overlay/datapath/narrow_path.h"
 #include "overlay/datapath/wanted_tunnels.h"
-#include "overlay/kernel/environment_rules.h"
 #include "overlay/kernel/exceptions.h"
 #include "overlay/kernel/firewall.h"
 #include "overlay/kernel/sources.h"
@@ -400,8 +400,10 @@ KernelPlan DataPath::plan() const {
       published(),
       serviceAddresses(parts_.directory),
       {}};
+  std::set<std::string> previewBridges;
   for (const auto& [id, network] : networks) {
     std::string bridge = bridgeName(network);
+    if (network.labels.contains(labels::previewLabel)) previewBridges.insert(bridge);
     if (!allowsDirectRouting(network, 32)) firewall.closedV4.insert(bridge);
     if (!allowsDirectRouting(network, 128)) firewall.closedV6.insert(bridge);
     firewall.bridges.insert(std::move(bridge));
@@ -414,6 +416,7 @@ KernelPlan DataPath::plan() const {
     if (address && !addresses.contains(*address)) foreign.insert(*address);
   }
   plan.firewall.rules += foreignHostRules(firewall.ports, foreign);
+  plan.firewall.rules += previewRules(previewBridges, buildBridge_);
   plan.doubtsFirewall = doubtsFirewall_;
   plan.doubtsHostFirewalls = doubtsHostFirewalls_;
   if (settings.firewallExceptions) plan.exceptions = namedBridges(firewall.bridges);

@@ -16,6 +16,7 @@
 #include "cluster/catalog/controller.h"
 #include "cluster/records.h"
 #include "overlay/datapath/probes.h"
+#include "overlay/kernel/environment_rules.h"
 #include "overlay/kernel/firewall.h"
 #include "overlay/kernel/kernel_notices.h"
 #include "overlay/kernel/kernel_plan.h"
@@ -62,6 +63,12 @@ class DataPath {
   // A copy of another node's host has that node's WireGuard key, and would attract its traffic.
   void setCopy(bool isCopy) {
     if (std::exchange(isCopy_, isCopy) != isCopy) changed();
+  }
+  // While a preview is being built; see preview_builds.h.
+  void setBuildBridge(BuildBridge bridge) {
+    if (bridge == buildBridge_) return;
+    buildBridge_ = std::move(bridge);
+    changed();
   }
   // Called when somebody has removed our rules from the kernel, and probably not ours alone.
   void onFlush(std::function<void()> listener) { flushed_.push_back(std::move(listener)); }
@@ -133,6 +140,7 @@ class DataPath {
   bool doubtsFirewall_ = false, doubtsHostFirewalls_ = false;
   bool asksPeers_ = false;
   bool isCopy_ = false;
+  BuildBridge buildBridge_;
   Probes probes_;
   std::string fastPath_;           // as Kernel::speedUp told
   std::set<Mac> tunneled_;         // the containers whose frames the fast path sends to other hosts

@@ -7,6 +7,7 @@ import pytest
 from harness import plugin
 from harness.cluster import clustered
 from harness.engine import wait_until
+from harness.spanning import inside
 from harness.stacks import QUICK, buildx_option, compose_option, deploy, git_server, remove_all, run_in
 from test_cluster_balance import ENTRIES, answering
 
@@ -189,3 +190,43 @@ def test_a_preview_has_the_limits_of_its_environment(one, git):
         assert "containers=6" in plugin.error(one, "stack", "preview", "add", "shop", "--ref=many", timeout=180)
     finally:
         plugin.run(one, "env", "update", "default", "--limit=containers=5000")
+
+
+def test_a_preview_and_its_build_are_kept_from_the_cloud_metadata_service(cluster, git):
+    """Reads the rules, and sends nothing to that service."""
+    one = cluster[0]
+
+    def rules(node):
+        return inside(node, "nft", "list", "chain", "inet", "drover", "metadata", check=False)
+
+    def start_on_default_bridge(name):
+        one.docker("run", "--detach", "--init", "--network=bridge", f"--name={name}",
+                   f"--env=constraint:node=={builder.name}", "busybox", "sleep", "1d")
+        return one.docker("inspect", "--format={{.NetworkSettings.Networks.bridge.IPAddress}}", name).strip()
+
+    def spared():
+        return set(re.findall(r"ip saddr (\S+) return", rules(builder)))
+
+    plugin.run(one, "stack", "preview", "enable", "shop", "--branches=cloud", "--set=HOST={name}.example")
+    assert not any(map(rules, cluster))
+    git.git("shop", "checkout", "-b", "cloud")
+    git.commit("shop", site("cloud") | {"Dockerfile": "FROM busybox\nRUN ip address; sleep 1d\n"})
+    [builder] = wait_until(lambda: [each for each in cluster if '"docker0" counter' in rules(each)], 90)
+    name = await_preview(one, "deploying")["Stack"]
+    [step] = wait_until(lambda: re.findall(r"inet (\S+)/.* eth0", plugin.run(
+        one, "stack", "builds", name, one.api.get(f"/drover/stacks/{name}/builds").json()[0]["ID"])[0]), 90)
+    try:
+        address = start_on_default_bridge("beside-a-build")
+        wait_until(lambda: address in spared(), what=spared)
+        assert step not in spared()
+    finally:
+        one.docker("rm", "--force", "beside-a-build")
+
+    git.commit("shop", site("cloud"))
+    await_preview(one, "deployed")
+    wait_until(lambda: "docker0" not in rules(builder), what=lambda: rules(builder))
+    run_in(one, name + "_app", "true")
+    network = one.docker("network", "inspect", "--format={{.Id}}", name + "_default")
+    for node in cluster:
+        [bridge] = re.findall(r'iifname "drv-b(\w+)" counter .* drop', rules(node))
+        assert network.startswith(bridge)

@@ -116,6 +116,7 @@ base::Task<BuiltImageMap> BuildPlanner::buildCommit(const DeployRequest& request
   job.remote = draft.stack.git->remote;
   job.commit = followedCommit(draft);
   job.isRestricted = request.isRestricted;
+  job.isPreview = project.isPreview;
   if (!draft.commit) {
     GitCommit fetched = co_await git_.fetch(job.remote, job.commit);
     draft.commit = std::make_unique<GitCommit>(std::move(fetched));

@@ -9,6 +9,7 @@
 #include <string>
 
 #include "base/semaphore.h"
+#include "overlay/preview_builds.h"
 #include "workloads/apps/built_images.h"
 #include "workloads/apps/model/build.h"
 #include "workloads/apps/settings.h"
@@ -26,8 +27,8 @@ class Builder {
   static constexpr const char* route = "/drover/v1/builds";
 
   // All must outlive it.
-  Builder(catalog::Context& c, Git& git, BuiltImages& images, const StackSettings& settings,
-          const std::string& stateDir);
+  Builder(catalog::Context& c, Git& git, BuiltImages& images, overlay::PreviewBuilds& previewBuilds,
+          const StackSettings& settings, const std::string& stateDir);
 
   // Returns when the build has been queued. Throws base::ApiError if this node cannot build.
   base::Task<> accept(BuildJob job);
@@ -48,6 +49,7 @@ class Builder {
   catalog::Context& c_;
   Git& git_;
   BuiltImages& images_;
+  overlay::PreviewBuilds& previewBuilds_;
   const StackSettings& settings_;
   const std::string logDirectory_;
   base::Semaphore turns_{1};

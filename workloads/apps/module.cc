@@ -49,7 +49,7 @@ Module::Module(catalog::Context& c, scheduler::Module& placement, overlay::Modul
       delivery(site, stacks, access, copies),
       mounts(site, stacks, copies, delivery),
       builtImages(site, orchestrator),
-      builder(c, git, builtImages, settings, stateDir),
+      builder(c, git, builtImages, overlay.previewBuilds, settings, stateDir),
       builds(c, stacks, builder),
       buildPlanner(site, stacks, git, builds, builtImages),
       planner(site, stacks, sources, checks, access, mounts, buildPlanner, settings.composeProgram),

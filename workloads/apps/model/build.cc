@@ -38,7 +38,7 @@ void BuildJob::fields(base::Fields& f) {
   f("CA", remote.ca)("HostKey", remote.hostKey)("RestrictedRemote", remote.isRestricted);
   f("BakeFile", bakeFile)("Targets", targets)("Paths", paths)("BaseImages", baseImages);
   f("Secrets", secrets)("Hidden", hidden)("RegistryAuth", registryAuth);
-  f("HostNetwork", usesHostNetwork)("Restricted", isRestricted);
+  f("HostNetwork", usesHostNetwork)("Restricted", isRestricted)("Preview", isPreview);
 }
 
 void BuildOutput::append(std::string_view bytes) {

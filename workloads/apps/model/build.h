@@ -66,7 +66,7 @@ struct BuildJob {
   std::vector<std::string> paths, baseImages;
   std::vector<std::string> secrets, hidden;  // in base64; the log must not show the second
   std::map<std::string, std::string> registryAuth;
-  bool usesHostNetwork = false, isRestricted = false;
+  bool usesHostNetwork = false, isRestricted = false, isPreview = false;
 
   void fields(base::Fields& f);
 };

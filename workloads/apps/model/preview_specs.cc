@@ -117,6 +117,8 @@ std::vector<std::string> confineSpecs(const std::string& stack, StackSpecs& spec
   };
   requireOwnNames("network", specs.networks);
   for (const DataNames& names : dataKinds) requireOwnNames(names.word, specs.data(names.kind));
+  for (auto& [name, request] : specs.networks)
+    request = JsonEdit(request).setMember("Labels", labels::previewLabel, textValue(stack)).text();
   std::vector<std::string> warnings;
   for (auto& [name, spec] : specs.services)
     spec = PreviewService(stack, name, spec).confine(warnings);
