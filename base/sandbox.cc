@@ -5,6 +5,7 @@
 #include <gnu/libc-version.h>
 #include <linux/close_range.h>
 #include <linux/landlock.h>
+#include <sys/file.h>
 #include <sys/prctl.h>
 #include <sys/resource.h>
 #include <sys/stat.h>
@@ -169,13 +170,36 @@ SandboxQuota& quotaOf(SandboxQueue queue) {
   return quotas.at(static_cast<size_t>(queue));
 }
 
+constexpr const char* sandboxPrefix = "drover-sandbox-";
+constexpr mode_t sandboxMode = 0770;
+
+// Returns no descriptor if another one has the lock.
+Fd lockedDirectory(const std::string& path) {
+  Fd directory(::open(path.c_str(), O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC));
+  return directory && ::flock(directory.get(), LOCK_EX | LOCK_NB) == 0 ? std::move(directory)
+                                                                       : Fd();
+}
+
+void removeSandbox(const std::string& path) {
+  std::error_code error;
+  std::filesystem::remove_all(path, error);
+  if (!error) return;
+  // The program has created private directories, and droverd cannot override permissions.
+  for (std::filesystem::recursive_directory_iterator each(path, error), end; !error && each != end;
+       each.increment(error)) {
+    if (::lchown(each->path().c_str(), ::geteuid(), ::getegid()) != 0) return;
+  }
+  std::filesystem::remove_all(path, error);
+}
+
 }  // namespace
 
 SandboxDirectory::SandboxDirectory(const std::string& parent, uid_t user)
-    : path_(parent + "/drover-XXXXXX"), user_(user) {
+    : path_(parent + "/" + sandboxPrefix + "XXXXXX"), user_(user) {
   if (!::mkdtemp(path_.data())) throwSandboxError("cannot create a directory in " + parent);
-  if ((::geteuid() == 0 && ::chown(path_.c_str(), 0, user) != 0) ||
-      ::chmod(path_.c_str(), 0770) != 0) {
+  lock_ = lockedDirectory(path_);
+  if (!lock_ || (::geteuid() == 0 && ::chown(path_.c_str(), 0, user) != 0) ||
+      ::chmod(path_.c_str(), sandboxMode) != 0) {
     const std::system_error error(errno, std::generic_category(), "cannot share " + path_);
     ::rmdir(path_.c_str());
     throw std::system_error(error);
@@ -183,15 +207,21 @@ SandboxDirectory::SandboxDirectory(const std::string& parent, uid_t user)
 }
 
 SandboxDirectory::~SandboxDirectory() {
+  removeSandbox(path_);
+}
+
+void removeAbandonedSandboxes(const std::string& parent) {
   std::error_code error;
-  std::filesystem::remove_all(path_, error);
-  if (!error) return;
-  // The program has created private directories, and droverd cannot override permissions.
-  for (std::filesystem::recursive_directory_iterator each(path_, error), end; !error && each != end;
+  for (std::filesystem::directory_iterator each(parent, error), end; !error && each != end;
        each.increment(error)) {
-    if (::lchown(each->path().c_str(), ::geteuid(), ::getegid()) != 0) return;
+    struct stat status = {};
+    // A new directory gets this mode only after it has been locked.
+    if (!each->path().filename().string().starts_with(sandboxPrefix) ||
+        ::lstat(each->path().c_str(), &status) != 0 || status.st_uid != ::geteuid() ||
+        status.st_mode != (S_IFDIR | sandboxMode))
+      continue;
+    if (const Fd lock = lockedDirectory(each->path())) removeSandbox(each->path());
   }
-  std::filesystem::remove_all(path_, error);
 }
 
 std::string SandboxDirectory::write(const std::string& name, std::string_view content) const {

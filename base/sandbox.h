@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "base/command.h"
+#include "base/fd.h"
 #include "base/loop.h"
 #include "base/task.h"
 
@@ -37,7 +38,12 @@ class SandboxDirectory {
  private:
   std::string path_;
   uid_t user_;
+  Fd lock_;  // shows removeAbandonedSandboxes() that the directory is in use
 };
+
+// Removes the directories in `parent` that a killed process has left, which may hold secrets or a
+// large checkout. Blocks.
+void removeAbandonedSandboxes(const std::string& parent);
 
 // Each has its own quota of programs, so that one that hangs delays no other.
 enum class SandboxQueue : uint8_t { compose, git, signIn, provider, slowProvider, build };

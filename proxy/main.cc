@@ -18,7 +18,9 @@
 #include "base/kept_sockets.h"
 #include "base/log.h"
 #include "base/loop.h"
+#include "base/offload.h"
 #include "base/resident_memory.h"
+#include "base/sandbox.h"
 #include "base/text_file.h"
 #include "clients/cli/cli.h"
 #include "cluster/agent/agent.h"
@@ -149,6 +151,9 @@ class Daemon : catalog::Daemon {
     background_.spawn(parts_.run());
     background_.spawn(mountedSockets_.resume());
     base::dropKeptSockets();
+    base::startOffLoop(loop_, [] {
+      for (const char* parent : {"/dev/shm", "/var/tmp"}) base::removeAbandonedSandboxes(parent);
+    });
     if (!parts_.agent.clustered() && !config_.join.empty()) background_.spawn(joinUntilDone());
     releaseMemoryLater();
     ::sd_notify(0, "READY=1");
