@@ -32,12 +32,14 @@ struct PreviewRules {
   uint64_t max = 0;
   Text ttl;
   TextMap variables;
+  bool isForced = false;
   void fields(Fields& f) {
     f("Branches", branches,
       "Patterns with `*` and `?`. Without any, previews are only added by hand.");
     f("Max", max, "The default is 3.");
     f("TTL", ttl, "How long a preview stays after its last commit. The default is `7d`.");
     f("Variables", variables, "In a value, `{name}` stands for the preview's name.");
+    f("Force", isForced, "Accepts rules that remove existing previews, or drop their variables.");
   }
 };
 

@@ -18,6 +18,7 @@ std::string previewsPath(const Context& context) {
 int enablePreviews(Context& context) {
   api::PreviewRules rules{
       context.values("branches"), givenCount(context, "max").value_or(0), context.value("ttl"), {}};
+  rules.isForced = context.has("force");
   if (context.has("max") && rules.max == 0) throw UsageError("--max must be at least 1");
   for (const std::string& each : context.values("set"))
     rules.variables.insert_or_assign(splitPair(each).first, splitPair(each).second);
@@ -96,7 +97,13 @@ int removePreview(Context& context) {
   const std::string body = previewRefBody(context);
   confirm(context, "Remove the preview of " + context.value("ref") +
                        ", and delete the data in its volumes?");
-  context.client.call({"POST", previewsPath(context) + "/remove", body});
+  try {
+    context.client.call({"POST", previewsPath(context) + "/remove", body});
+  } catch (const ApiError& error) {
+    // The preview may have gone with its branch. If the stack is missing, the wait fails.
+    if (error.status != 404 || !context.has("force")) throw;
+    printWarnings(context, {error.what()});
+  }
   awaitPreviewRemoval(context, context.value("ref"));
   return exitSuccess;
 }
@@ -120,6 +127,7 @@ Commands previewCommands() {
        "STACK",
        "Deploy the branches of a stack from Git as stacks of their own",
        {{"--branches", "PATTERN", "Branches that get a preview, such as 'preview/*'", true},
+        {"-f,--force", "", "Accept rules that remove existing previews, or drop their variables"},
         {"--max", "NUMBER", "Maximum number of previews (default 3)"},
         {"--set", "KEY=VALUE", "Set a variable; {name} stands for the preview's name", true},
         {"--ttl", "DURATION", "How long a preview stays after its last commit (default 7d)"}},

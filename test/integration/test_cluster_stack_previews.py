@@ -69,12 +69,17 @@ def test_a_preview_follows_its_branch_and_goes_with_it(cluster, git):
     assert answering(two, "shop.example") == "production"
     assert run_in(two, name + "_app", "ls /data; echo $PASSWORD $(cat /cached)") == "none blue"
 
+    error = plugin.error(two, "stack", "preview", "enable", "shop", "--max=5")
+    assert "remove the previews of preview/Blue_Button" in error and "--branches 'preview/*' --set HOST=" in error
+
     git.commit("shop", site("bluer"))
     wait_until(lambda: answering(two, host) == "bluer", 90, what="the next commit")
     git.git("shop", "checkout", "main")
     git.git("shop", "branch", "-D", "preview/Blue_Button")
     wait_until(lambda: name not in one.docker("service", "ls") + one.docker("volume", "ls"), 90, what="the removal")
     assert run_in(one, "shop_app", "ls /data") == "orders"
+    plugin.run(two, "stack", "preview", "rm", "--force", "shop", "--ref=preview/never")
+    plugin.error(two, "stack", "preview", "rm", "--force", "shops", "--ref=preview/never")
 
 
 def test_a_preview_is_removed_after_its_own_revisions_were_dropped(one, git):

@@ -72,7 +72,13 @@ std::pair<std::string, PreviewSet> enabledPreviews(const Module& m, const std::s
 base::Task<> storePreviewRules(Module& m, const catalog::ApiRequest& request,
                                const api::PreviewRules& rules) {
   const PreviewChange change = [&](PreviewSet& set) {
+    const PreviewSet before = set;
     setPreviewRules(rules, set);
+    const std::string loss = lossByNewRules(before, set, base::unixTime());
+    if (!loss.empty() && !rules.isForced)
+      throw base::ApiError(409, "these rules replace all earlier ones, and would " + loss +
+                                    "; repeat the options that you want to keep (" +
+                                    previewOptions(before) + "), or add --force");
     set.stack = request.object;
     set.author = request.principal.name;
     set.isRestricted = !request.principal.isAdmin();

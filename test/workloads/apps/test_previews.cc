@@ -71,6 +71,27 @@ Test(preview, previews_follow_their_branches_and_a_failed_listing_removes_nothin
   }
 }
 
+Test(preview, new_rules_name_what_they_take_from_existing_previews) {
+  const api::TextMap host{{"HOST", "{name}.example"}};
+  apps::PreviewSet before;
+  apps::setPreviewRules({{"p/*"}, 2, "1h", host}, before);
+  const auto lossBy = [&before](const api::PreviewRules& rules) {
+    apps::PreviewSet after = before;
+    apps::setPreviewRules(rules, after);
+    return apps::lossByNewRules(before, after, 600);
+  };
+  before.previews = {{"p/gone", "1", "removed"}};
+  cr_expect_eq(lossBy({}), "");
+  before.previews.push_back({"p/a", "1", "deployed"});
+  const std::string removal = "remove the previews of p/a with their volumes";
+  cr_expect_eq(lossBy({{"p/*", "q/*"}, 1, "20m", {{"HOST", "{name}.test"}}}), "");
+  cr_expect_eq(lossBy({{}, 5, "1h", host}), removal);
+  cr_expect_eq(lossBy({{"p/*"}, 2, "5m", host}), removal);
+  cr_expect_eq(lossBy({{"p/*"}, 2, "1h", {}}), "deploy the previews again without HOST");
+  before.previews.back().isManual = true;
+  cr_expect_eq(lossBy({{}, 5, "1h", host}), "");
+}
+
 Test(preview_specs, a_preview_has_only_objects_of_its_own) {
   for (const char* task :
        {R"("Networks":[{"Target":"shop_default"}])",

@@ -82,6 +82,33 @@ void setPreviewRules(const api::PreviewRules& rules, PreviewSet& set) {
   set.refreshes++;
 }
 
+std::string lossByNewRules(const PreviewSet& before, const PreviewSet& after, int64_t now) {
+  const auto stays = [now](const PreviewSet& set, const Preview& each) {
+    return each.exists() && each.state != "removing" && now < each.updatedAt + set.ttl &&
+           (each.isManual || isPreviewBranch(set, each.ref));
+  };
+  std::vector<std::string> removed, dropped;
+  bool hasPreviews = false;
+  for (const Preview& each : before.previews) {
+    hasPreviews = hasPreviews || stays(before, each);
+    if (stays(before, each) && !stays(after, each)) removed.push_back(each.ref);
+  }
+  if (!removed.empty())
+    return "remove the previews of " + base::joined(removed) + " with their volumes";
+  for (const auto& each : before.variables) {
+    if (hasPreviews && !after.variables.contains(each.first)) dropped.push_back(each.first);
+  }
+  return dropped.empty() ? "" : "deploy the previews again without " + base::joined(dropped);
+}
+
+std::string previewOptions(const PreviewSet& set) {
+  std::string options;
+  for (const std::string& each : set.branches) options += "--branches '" + each + "' ";
+  for (const auto& each : set.variables) options += "--set " + each.first + "=... ";
+  return options + "--max " + std::to_string(set.max) + " --ttl " +
+         base::durationText(std::chrono::seconds(set.ttl));
+}
+
 std::string checkedPreviewRef(std::string ref) {
   constexpr std::string_view branches = "refs/heads/";
   if (ref.starts_with(branches)) ref.erase(0, branches.size());

@@ -65,6 +65,12 @@ std::string previewName(const std::string& ref);
 void setPreviewRules(const api::PreviewRules& rules, PreviewSet& set);
 std::string checkedPreviewRef(std::string ref);
 
+// Returns what the change of rules would take from existing previews, or an empty string. The text
+// completes "these rules would".
+std::string lossByNewRules(const PreviewSet& before, const PreviewSet& after, int64_t now);
+// Returns the options of `preview enable` that give these rules, without the values of variables.
+std::string previewOptions(const PreviewSet& set);
+
 using RefCommits = std::map<std::string, std::string>;
 // Adds, updates and expires previews. Without `refs`, which could not be listed, only the time
 // removes any. `ownRef` is the branch of the stack itself.
