@@ -32,7 +32,7 @@ std::string whyTied(const catalog::Context& c, const orchestrator::Relocation& r
     return "Compose has copied configs or secrets into it";
   for (const orchestrator::Unit& unit : relocation.unitsOn(entry.second.owner)) {
     if (std::ranges::count(unit, entry.first) > 0 && unit.back() != entry.first)
-      return "other containers use its network or volumes, or are its sidekicks";
+      return "other containers link to it, share its namespaces or volumes, or are its sidekicks";
   }
   return {};
 }
