@@ -1,6 +1,7 @@
 #include "proxy/api/rollout_calls.h"
 
 #include "cluster/catalog/retiring_name.h"
+#include "labels/update_labels.h"
 #include "proxy/api/compose_client.h"
 #include "proxy/http/json_body.h"
 #include "proxy/http/respond.h"
@@ -11,6 +12,13 @@ base::Task<bool> RolloutCalls::serve(Exchange& exchange, RouteMatch match, clust
   const std::string_view action = match.route().action;
   const bool removes = action == "container.remove", starts = action == "container.start";
   const catalog::ContainerIndex::Entry* entry = parts_.index.find(match.object).entry;
+  // The watch's successor would otherwise outlive a stop, or write to the volumes beside a start.
+  if (entry && catalog::findLabel(entry->second.labels, labels::imageWatchLabel) &&
+      labels::isComposeReplica(catalog::labelMapOf(entry->second)) &&
+      (removes || starts || action == "container.stop" || action == "container.restart")) {
+    co_await parts_.rollouts.cancelUpdate(node, entry->first);
+    entry = parts_.index.find(match.object).entry;
+  }
   if ((!removes && !starts && action != "container.stop") || !isFromCompose(exchange.request()) ||
       !exchange.reader.bodyDone() || !entry || !parts_.rollouts.concerns(*entry))
     co_return false;

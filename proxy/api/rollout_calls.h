@@ -2,6 +2,7 @@
 
 // Compose's stop, removal and start of a container that is replaced without downtime
 // (workloads/rollouts). The requests of other clients act on exactly the container that they name.
+// Any client's stop, removal or start cancels the image watch's update of a container.
 
 #include "proxy/api/api_context.h"
 #include "workloads/rollouts/rollouts.h"

@@ -1,9 +1,11 @@
 #include "proxy/merge/merge_containers.h"
 
 #include <algorithm>
+#include <set>
 
 #include "docker/asked_image.h"
 #include "docker/protection.h"
+#include "docker/short_id.h"
 #include "proxy/merge/merge_filters.h"
 #include "proxy/merge/retiring_filter.h"
 
@@ -124,6 +126,17 @@ void collect(const ContainerListPlan& plan, const catalog::NodeAnswer& node, boo
   }
 }
 
+// Compose would take a successor for a surplus replica, and remove the one that serves.
+void dropSuccessors(std::vector<Listed>& all) {
+  std::set<std::string> ids;
+  for (const Listed& each : all)
+    ids.emplace(docker::shortId(docker::insideQuotes(each.entry.find("Id")).value_or("")));
+  std::erase_if(all, [&ids](const Listed& each) {
+    const std::string predecessor = predecessorOf(each.entry);
+    return !predecessor.empty() && ids.contains(predecessor);
+  });
+}
+
 }  // namespace
 
 std::string mergeContainers(const ContainerListPlan& plan,
@@ -140,6 +153,7 @@ std::string mergeContainers(const ContainerListPlan& plan,
     bool hasReason = all[i].entry.find("Status").starts_with("\"Host Down");
     if (!hasReason) all[i].entry.set("Status", "\"Host Down\"");
   }
+  if (hidesRetiring(plan.rest)) dropSuccessors(all);
 
   std::stable_sort(all.begin(), all.end(), [](const Listed& a, const Listed& b) {
     if (a.created != b.created) return a.created > b.created;

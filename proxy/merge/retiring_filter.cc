@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/json.h"
+#include "cluster/catalog/moving_name.h"
 #include "cluster/catalog/retiring_name.h"
 
 namespace proxy {
@@ -18,6 +19,17 @@ bool isRetiringEntry(const docker::JsonObject& entry) {
   return names.find(catalog::retiringMark) != names.npos &&
          names.find(catalog::retiringName("", docker::insideQuotes(entry.find("Id")).value_or("")) +
                     '"') != names.npos;
+}
+
+std::string predecessorOf(const docker::JsonObject& entry) {
+  const std::string_view names = entry.find("Names");
+  if (names.find(".moving.") == names.npos) return {};
+  const rapidjson::Document json = base::parseJson(names);
+  for (const rapidjson::Value& each : base::elements(json)) {
+    if (!each.IsString()) continue;
+    if (const auto moving = catalog::parseMovingName(each.GetString())) return moving->shortId;
+  }
+  return {};
 }
 
 std::string withoutRetiringEvents(std::string lines) {

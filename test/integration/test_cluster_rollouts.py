@@ -429,3 +429,40 @@ networks: {{lan: {{external: true}}}}"""})
     push(one, image, "new")
     wait_until(lambda: containers(one) == ["shop"] and one.cli("exec", "shop", "cat", "/built").stdout == b"new\n", 60)
     assert "192.168.78.26" in one.docker("exec", "shop", "ip", "address")
+
+
+@pytest.mark.parametrize("order", ["start-first", "stop-first"])
+@pytest.mark.parametrize("command, serves",
+                         [("up --wait", "1 gated"), ("start", "1 gated"), ("stop", ""), ("down", "")])
+def test_a_command_during_an_update_cancels_it(cluster, compose, tmp_path, order, command, serves):
+    one, two, _ = cluster
+    variables = {"VERSION": "1", "IMAGE": f"{one.host.address}:5000/canceled:{order}-{command[:4].strip()}",
+                 "RETRIES": "1000"}
+    push(one, variables["IMAGE"], "old")
+    # A container of the new image never serves if it starts while the gate is closed.
+    gate = "sh -c 'grep -q gated /built && [ -e /gate/closed ] && touch /held && sleep 1d; "
+    file = SHOP.replace("start-first", order).replace("sh -c '", gate) + f"""      io.drover.image.watch: 1s
+      io.drover.node: {two.name}
+    volumes: ["{tmp_path}/gate:/gate:ro"]
+"""
+    write(tmp_path, {"compose.yaml": file, "gate/closed": ""})
+    assert compose(one, "up", "--wait", **variables).returncode == 0
+
+    def logged(text):
+        return sum(each.log().count(text) for each in cluster)
+
+    failures, cancellations = logged("failed to update a container"), logged("a client has acted")
+    push(one, variables["IMAGE"], "gated")
+    [successor] = wait_until(lambda: one.docker("ps", "--quiet", "--filter=name=shop.moving").split(), 60)
+    wait_until(lambda: one.cli("exec", successor, "ls", "/held").returncode == 0, 30)
+    (tmp_path / "gate/closed").unlink()
+    assert compose(one, *command.split(), **variables).returncode == 0
+    if command == "start" and order == "start-first":  # Compose has nothing to start.
+        assert published(one) == "1 old"
+        return
+    assert one.cli("inspect", successor).returncode == 1
+    wait_until(lambda: logged("a client has acted") > cancellations, 30)
+    wait_until(lambda: published(one) == serves, 60, what=lambda: published(one))
+    running = ["shop"] if serves else []
+    wait_until(lambda: one.docker("ps", "--format={{.Names}}", "--filter=name=shop").split() == running, 30)
+    assert logged("failed to update a container") == failures

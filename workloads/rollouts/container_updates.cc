@@ -187,6 +187,8 @@ base::Task<base::Status> ContainerUpdates::replace(cluster::Node node, WatchedCo
   const catalog::ContainerIndex::Entry* entry = c_.index.find(container).entry;
   if (!entry || !inspected.done || oldImage.status == 0)
     throw base::ApiError(503, "cannot inspect container " + container);
+  if (entry->second.state != "running" || catalog::isRetiring(container, entry->second))
+    throw base::ApiError(503, "container " + container + " was stopped or recreated meanwhile");
   if (!oldImage.done) co_return base::Status::failed("cannot inspect its image: " + oldImage.why());
   // The container's own settings could not be told from the image's defaults.
   if (docker::isIncompleteImage(oldImage.body))
@@ -205,6 +207,8 @@ base::Task<base::Status> ContainerUpdates::replace(cluster::Node node, WatchedCo
   const base::Result<orchestrator::Unit> moved =
       co_await orchestrator_.moves.run(std::move(unit), node, node, &update);
   if (moved.ok()) co_return base::Status();
+  // The next check finds the container as the client has left it.
+  if (moved.status().code() == orchestrator::updateInterrupted) moved.status().throwIfFailed();
   history_.markFailed(watched, digest);
   // The next `docker compose up` would otherwise install the image that has just failed.
   base::HttpCall tag = catalog::changeCall(
@@ -224,7 +228,8 @@ base::Task<base::Status> ContainerUpdates::awaitReady(cluster::Node node, std::s
   base::Task<> wait =
       rollouts_.awaitReady(std::move(node), std::move(successor), std::move(predecessor));
   const base::Status ready = co_await base::statusOf(std::move(wait));
-  co_return ready.ok() ? ready : base::Status::failed("the new container " + ready.why());
+  if (ready.ok() || ready.code() == orchestrator::updateInterrupted) co_return ready;
+  co_return base::Status::failed("the new container " + ready.why());
 }
 
 }  // namespace rollouts

@@ -5,6 +5,7 @@
 #include "base/wall_clock.h"
 #include "cluster/catalog/retiring_name.h"
 #include "cluster/catalog/unknown_route.h"
+#include "docker/short_id.h"
 #include "labels/update_labels.h"
 #include "workloads/rollouts/copied_files.h"
 
@@ -12,6 +13,9 @@ namespace rollouts {
 namespace {
 
 constexpr const char* rolloutRoute = "/drover/v1/rollouts";
+// A build that lacks this route would take the step for another one.
+constexpr const char* cancelRoute = "/drover/v1/rollouts/cancel";
+constexpr std::chrono::hours outcomesKeptFor(1);
 constexpr base::milliseconds checkEvery(200), checkFailedEvery(2'000);
 // The container's own deadline ends the wait earlier.
 constexpr std::chrono::hours longestRollout(24);
@@ -45,8 +49,9 @@ Rollouts::Rollouts(catalog::Context& c, ingress::Module& ingress,
   c.feed.on(catalog::containerKind, {[this](const auto& record) {
               if (catalog::isRetiring(record.name, record.value)) controller_.wake();
             }});
-  c.routes.addForNodes("POST", rolloutRoute,
-                       [this](const auto& request) { return servePeer(request.body); });
+  for (const char* route : {rolloutRoute, cancelRoute})
+    c.routes.addForNodes("POST", route,
+                         [this](const auto& request) { return servePeer(request.body); });
   c.warnings.emplace_back([this] {
     std::vector<std::string> warnings;
     for (const cluster::Node& node : c_.nodes.nodes()) {
@@ -96,10 +101,16 @@ base::Task<> Rollouts::awaitReady(cluster::Node node, std::string container,
   co_await ask(std::move(node), std::move(step));
 }
 
+base::Task<> Rollouts::cancelUpdate(cluster::Node node, std::string container) {
+  Step step{"cancel", std::move(container)};
+  co_await ask(std::move(node), std::move(step));
+}
+
 base::Task<bool> Rollouts::ask(cluster::Node node, Step step) {
   if (node.self) co_return co_await serve(std::move(step));
+  const char* route = step.name == "cancel" ? cancelRoute : rolloutRoute;
   const catalog::NodeReply reply = co_await catalog::postToPeer(
-      c_.causality, std::move(node), rolloutRoute, base::encodeJson(step), longestRollout);
+      c_.causality, std::move(node), route, base::encodeJson(step), longestRollout);
   // A node of an earlier release has no rollouts.
   if (catalog::isUnknownRoute(reply)) co_return false;
   if (!reply.done) catalog::refusalOf(reply).throwIfFailed();
@@ -116,10 +127,13 @@ base::Task<bool> Rollouts::serve(Step step) {
     const Request request = step.name == "stop" ? Request::stop : Request::remove;
     co_return co_await deferHere(step.container, request);
   }
+  if (step.name == "cancel") {
+    co_await cancelHere(step.container);
+    co_return false;
+  }
   for (;;) {
-    base::Task<Readiness> check = step.name == "ready"
-                                      ? checkReadiness(c_, step.container, step.predecessor)
-                                      : advance(step.container);
+    base::Task<Readiness> check =
+        step.name == "ready" ? checkUpdate(step) : advance(step.container);
     const Readiness readiness = co_await std::move(check);
     if (readiness.state == Readiness::State::ready) co_return false;
     if (readiness.state == Readiness::State::failed) throw base::ApiError(500, readiness.why);
@@ -157,6 +171,37 @@ base::Task<bool> Rollouts::deferHere(std::string container, Request request) {
   renamed.throwIfFailed();
   co_await c_.publisher.published();
   co_return true;
+}
+
+Rollouts::Outcome Rollouts::decide(const std::string& successor, Outcome proposed) {
+  const base::Time now = c_.loop.now();
+  std::erase_if(outcomes_, [now](const auto& each) { return now > each.second.second; });
+  return outcomes_.try_emplace(successor, proposed, now + outcomesKeptFor).first->second.first;
+}
+
+base::Task<> Rollouts::cancelHere(std::string container) {
+  const LockedSlot slot = co_await lockSlot(container);
+  const SlotMember* successor = updateOf(slot.members, container);
+  if (!successor) co_return;
+  if (decide(successor->id, Outcome::canceled) == Outcome::takesOver)
+    throw base::ApiError(409, "container " + std::string(docker::shortId(container)) +
+                                  " is just being replaced with a new image; repeat the command");
+  const cluster::Node here = catalog::NodeClient::here();
+  catalog::NodeReply reply = co_await c_.nodeClient.stop(here, successor->id);
+  if (reply.done || reply.status == 404) reply = co_await c_.nodeClient.remove(here, successor->id);
+  requireDone(reply, "remove container " + successor->name);
+  orchestrator_.names.removed(c_.nodes.self(), successor->id, {successor->name});
+  co_await c_.publisher.published();
+}
+
+base::Task<Readiness> Rollouts::checkUpdate(Step step) {
+  const Readiness readiness = co_await checkReadiness(c_, step.container, step.predecessor);
+  if (readiness.state == Readiness::State::ready) decide(step.container, Outcome::takesOver);
+  const auto known = outcomes_.find(step.container);
+  if (known == outcomes_.end() || known->second.first != Outcome::canceled) co_return readiness;
+  // The caller would kill a successor that is still stopping.
+  const LockedSlot stopped = co_await lockSlot(step.container);
+  throw base::ApiError(orchestrator::updateInterrupted, "a client has acted on the container");
 }
 
 // The successor has the anonymous volumes.

@@ -37,7 +37,11 @@ class Rollouts {
   base::Task<bool> defer(cluster::Node node, std::string container, Request request);
   // Waits until a container that was started has taken over from the retiring one, if there is any.
   base::Task<> awaitSwitch(cluster::Node node, std::string container);
+  // For the image watch. The status is orchestrator::updateInterrupted after cancelUpdate().
   base::Task<> awaitReady(cluster::Node node, std::string container, std::string predecessor);
+  // Removes the successor that the image watch has created for this container, so that a client
+  // can act on it. The status is 409 if that successor is already taking over.
+  base::Task<> cancelUpdate(cluster::Node node, std::string container);
 
  private:
   struct LockedSlot {
@@ -45,6 +49,7 @@ class Rollouts {
     Slot members;
     labels::Identity identity;
   };
+  enum class Outcome : uint8_t { takesOver, canceled };
   struct Step {
     std::string name, container, predecessor = {};
     void fields(base::Fields& f) {
@@ -57,6 +62,10 @@ class Rollouts {
   base::Task<std::string> servePeer(std::string body);
   base::Task<LockedSlot> lockSlot(std::string container);
   base::Task<bool> deferHere(std::string container, Request request);
+  base::Task<> cancelHere(std::string container);
+  base::Task<Readiness> checkUpdate(Step step);
+  // Returns the first outcome that was proposed for this successor of the image watch.
+  Outcome decide(const std::string& successor, Outcome proposed);
   void reconcile();
   base::Task<> drive(std::string retiring);
   // Takes the next step in the slot of this container. It is ready once none is retiring.
@@ -77,6 +86,7 @@ class Rollouts {
     bool wasStopped = false;  // so its exit status does not tell the cause
   };
   std::map<std::string, Failure> failures_;  // by the ID of the retiring container
+  std::map<std::string, std::pair<Outcome, base::Time>> outcomes_;  // see decide()
   catalog::Controller controller_;
 };
 

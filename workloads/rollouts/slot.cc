@@ -4,6 +4,7 @@
 
 #include "base/json.h"
 #include "base/url.h"
+#include "cluster/catalog/moving_name.h"
 #include "cluster/catalog/retiring_name.h"
 #include "docker/merge_json.h"
 #include "docker/short_id.h"
@@ -39,7 +40,8 @@ Slot readSlot(std::string_view list) {
     if (!labels::isComposeReplica(own)) continue;
     const std::string& name = facts->names.front();
     slot.push_back({id, name, facts->state, facts->created, labels::startsFirst(own),
-                    catalog::parseRetiringName(name, id)});
+                    catalog::parseRetiringName(name, id),
+                    catalog::parseMovingName(name).value_or(catalog::MovingName()).shortId});
   }
   return slot;
 }
@@ -52,11 +54,17 @@ const SlotMember* findMember(const Slot& slot, std::string_view id) {
 const SlotMember* successorIn(const Slot& slot) {
   const SlotMember* best = nullptr;
   for (const SlotMember& each : slot) {
-    if (!each.formerName && (!best || std::pair(each.isRunning(), each.created) >
-                                          std::pair(best->isRunning(), best->created)))
+    if (each.formerName || !each.replaces.empty()) continue;
+    if (!best ||
+        std::pair(each.isRunning(), each.created) > std::pair(best->isRunning(), best->created))
       best = &each;
   }
   return best;
+}
+
+const SlotMember* updateOf(const Slot& slot, std::string_view id) {
+  const auto found = std::ranges::find(slot, docker::shortId(id), &SlotMember::replaces);
+  return found == slot.end() ? nullptr : &*found;
 }
 
 Effect effectOf(Request request, const Slot& slot, std::string_view id, int64_t now) {

@@ -22,6 +22,7 @@ struct SlotMember {
   int64_t created = 0;
   bool startsFirst = false;
   std::optional<std::string> formerName = {};  // if it is retiring
+  std::string replaces = {};  // a short ID, if drover has created it to take that container's place
 
   bool isRunning() const { return state == "running"; }
 };
@@ -34,6 +35,8 @@ Slot readSlot(std::string_view list);
 const SlotMember* findMember(const Slot& slot, std::string_view id);
 // Returns the container that is to take the traffic of the retiring ones, or nullptr.
 const SlotMember* successorIn(const Slot& slot);
+// Returns the container that the image watch has created in the place of this one, or nullptr.
+const SlotMember* updateOf(const Slot& slot, std::string_view id);
 
 enum class Request { stop, remove };
 enum class Effect {

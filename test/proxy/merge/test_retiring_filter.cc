@@ -15,6 +15,12 @@ Test(retiring_filter, only_compose_does_not_see_a_retiring_container) {
   cr_expect(isRetiring(R"({"Id":"aaaaaaaaaaaa0","Names":["/web.retiring.aaaaaaaaaaaa"]})"));
   cr_expect(!isRetiring(R"({"Id":"bbbbbbbbbbbb0","Names":["/web.retiring.aaaaaaaaaaaa"]})"));
 
+  const auto predecessorOf = [](const char* entry) {
+    return proxy::predecessorOf(docker::JsonObject::parse(entry).value());
+  };
+  cr_expect_eq(predecessorOf(R"({"Names":["/web.moving.aaaaaaaaaaaa"]})"), "aaaaaaaaaaaa");
+  cr_expect_eq(predecessorOf(R"({"Names":["/web.moving.day"]})"), "");
+
   const auto event = [](const std::string& id) {
     return R"({"Actor":{"ID":")" + id + R"(","Attributes":{"name":"w.retiring.aaaaaaaaaaaa"}}})" +
            "\n";

@@ -192,6 +192,7 @@ base::Task<base::Status> ContainerMove::startInstead(Members& members) {
     if (ready.ok()) ready = co_await handOver(each.fixed, each.from, each.old, each.to.id);
   }
   if (ready.ok()) ready = co_await startSuccessors(members);
+  for (Member& each : members) each.wasStopped = ready.code() != updateInterrupted;
   co_return ready;
 }
 
@@ -199,7 +200,8 @@ base::Task<base::Status> ContainerMove::startInstead(Members& members) {
 base::Task<base::Status> ContainerMove::startSuccessors(const Members& members) {
   for (const Member& each : members) {
     catalog::NodeReply started = co_await parts_.nodeClient.start(each.to, each.successor);
-    if (!started.done) co_return outcomeOf(started);
+    // The wait for an update finds out why its successor is gone.
+    if (!started.done && !(each.update && started.status == 404)) co_return outcomeOf(started);
   }
   const base::Time started = parts_.loop.now();
   for (const Member& each : members) {
@@ -236,7 +238,8 @@ base::Task<base::Status> ContainerMove::areAsTheyWere(const Members& members) {
     bool isSame =
         now.status == 200 && conditionIn(now.body).running && spec && spec->version == each.version;
     if (!isSame)
-      co_return base::Status::failed("it was modified while its replacement was starting");
+      co_return base::Status(updateInterrupted,
+                             "it was modified while its replacement was starting");
   }
   co_return base::Status();
 }

@@ -54,6 +54,10 @@ struct FixedAddress {
 };
 std::vector<FixedAddress> fixedAddresses(const docker::CreateRequest& spec);
 
+// The status of a move that a client's request has ended. The old container is then as that client
+// has left it, and the failure says nothing about the new one.
+inline constexpr int updateInterrupted = 423;
+
 class ContainerMove {
  public:
   // What it is made of; all must outlive it.
