@@ -105,3 +105,13 @@ def test_two_containerd_stores_keep_the_id(lab, workdir, config_dir, tmp_path):
             check_is_complete(target, "app:1", "two")
     finally:
         own.down()
+
+
+def test_an_image_arrives_whole_just_after_its_removal(cluster, tmp_path):
+    source, target, _ = cluster
+    build_base(source, "again:0", tmp_path)
+    build(source, "again:1", "whole", "again:0")
+    for number in range(1, 5):
+        assert run_printing(source, target, f"again:{number}") == "whole"
+        source.direct.docker("tag", f"again:{number}", f"again:{number + 1}")
+        target.direct.docker("rmi", f"again:{number}")

@@ -1,10 +1,14 @@
 #include "workloads/orchestrator/images/image_transfer.h"
 
+#include <algorithm>
+
 #include "base/api_error.h"
 #include "base/fault.h"
 #include "base/json.h"
 #include "base/scope_guard.h"
 #include "base/transfer.h"
+#include "cluster/catalog/image_record.h"
+#include "docker/image_content.h"
 #include "docker/image_reference.h"
 #include "workloads/orchestrator/images/image_streams.h"
 
@@ -35,7 +39,19 @@ ImageTransfer::ImageTransfer(base::Loop& loop, docker::Engine& engine, const clu
 
 bool ImageTransfer::takeFetched(const std::string& name, const std::string& image) {
   auto fetched = fetched_.find(name);
-  if (fetched == fetched_.end() || !locator_.isSameImage(fetched->second, image)) return false;
+  if (fetched == fetched_.end()) return false;
+  // A load that lacked layers is repeated with the whole image, and must not outdate good copies.
+  const cluster::Record* record =
+      records_.find(nodes_.self(), std::string(catalog::imageKind.prefix) + image);
+  const std::optional<catalog::ImageFacts> facts =
+      record ? catalog::imageFacts(record->value) : std::nullopt;
+  const auto isOfName = [&name](const auto& each) {
+    return docker::listedImageName(each.first) == name;
+  };
+  if (facts && facts->platform == docker::incompleteImagePlatform &&
+      std::ranges::any_of(running_, isOfName))
+    return true;
+  if (!locator_.isSameImage(fetched->second, image)) return false;
   fetched_.erase(fetched);
   return true;
 }

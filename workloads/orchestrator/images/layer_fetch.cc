@@ -47,6 +47,12 @@ base::Task<std::string> inspectImageOn(base::HttpClient& server, const std::stri
                                               catalog::askTimeout, catalog::maxAnswer));
 }
 
+base::Task<> requireLayers(base::HttpClient& engine, const SharedBase& base) {
+  const std::string inspection = co_await inspectImageOn(engine, base.id);
+  if (docker::imageLayers(inspection) != base.diffIds)
+    throw base::StreamError("image " + base.id + " has lost its layers");
+}
+
 base::Task<bool> hasContainerdStore(base::HttpClient& engine) {
   const std::string info = co_await successfulBody(
       engine, base::httpGet("/info", catalog::askTimeout, catalog::maxAnswer));
@@ -124,13 +130,16 @@ base::Task<bool> LayerFetch::fetch(base::HttpClient& source, std::string image,
       catalog::changeCall("POST", LayerExports::route, encodeLayerRequest(request), exportTimeout);
   const std::string created = co_await successfulBody(source, std::move(create));
   const rapidjson::Document description = base::parseJson(created);
+  // The containerd store accepts an image whose blobs were removed with their last image, and the
+  // new image may have that one's ID.
+  if (needsBlobs) co_await requireLayers(engine_, base);
   co_await loadExport(engine_, source, description, progress);
   if (!needsBlobs) co_return true;
-  // The containerd store accepts an image whose blobs were removed meanwhile with their last image.
-  co_await inspectImageOn(engine_, base.id);
+  co_await requireLayers(engine_, base);
   // It lists no digest that a loaded archive names, so such an image cannot be found by its name.
   if (image.find('@') != image.npos) co_return true;
   const std::string loaded = co_await inspectImageOn(engine_, image);
+  if (docker::isIncompleteImage(loaded)) throw base::StreamError("the loaded image lacks layers");
   if (docker::imageLayers(loaded) == request.diffIds)
     blobs_[std::string(base::text(base::parseJson(loaded), "Id"))] = readLayerBlobs(description);
   co_return true;
