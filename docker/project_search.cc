@@ -226,8 +226,9 @@ void ProjectSearch::scan(const Document& document, const Files& read) {
   for (const base::YamlNode& top : parsed.value()) {
     noteVariables(top);
     for (const base::YamlNode& each : top["include"].items) scanInclude(document, each);
-    for (const char* kind : {"secrets", "configs"}) {
+    for (const std::string_view kind : {"secrets", "configs"}) {
       for (const base::YamlNode& each : top[kind].items) {
+        if (kind == "secrets" && options_.skippedSecrets.contains(each.key)) continue;
         if (const auto path = pathIn(document, each["file"])) require(*path);
         variables_.insert(expand(document, each["environment"]));
       }

@@ -30,6 +30,7 @@ struct ProjectOptions {
   // The root is that of this machine, so COMPOSE_FILE and COMPOSE_ENV_FILES may have absolute
   // paths.
   bool isLocal = false;
+  std::set<std::string> skippedSecrets = {};  // keys whose files and variables do not count
 };
 
 // The caller reads what next() returns and calls it again, until it returns nothing. The other

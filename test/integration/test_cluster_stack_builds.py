@@ -267,3 +267,17 @@ def test_a_new_image_during_a_build_loses_neither_the_commit_nor_the_image(clust
         push(one, image, "new")
         assert sync.wait(180) == 0
     assert [run_in(one, "shop_app", "cat /version"), run_in(one, "shop_db", "cat /built")] == ["both2", "new"]
+
+
+def test_a_revision_from_a_directory_stores_no_build_secret(one, tmp_path):
+    step = "RUN --mount=type=secret,id=file --mount=type=secret,id=shell cat /run/secrets/* | wc -c >/size"
+    files = project(1, step, "{context: app, secrets: [file, shell]}",
+                    "secrets: {file: {file: token}, shell: {environment: TOKEN}}")
+    for number in (1, 2):
+        token = f"{SECRET}{number}"
+        deploy(one, "shop", cwd=write(tmp_path, files | {"token": token}), env={"TOKEN": token})
+    assert run_in(one, "shop_app", "cat /size") == str(2 * len(token))
+    assert one.api.get("/drover/stacks/shop").json()["Revision"] == 1
+    assert SECRET not in one.api.get("/drover/stacks/shop/files").body.decode()
+    (tmp_path / "elsewhere").mkdir()
+    deploy(one, "shop", "--set=OTHER=1", cwd=tmp_path / "elsewhere")

@@ -143,6 +143,9 @@ base::Task<> Planner::load(const DeployRequest& request, Draft& draft) {
   if (built.isPreview) confinePreview(site_, access_, draft);
   co_await builds_.provide(request, built, draft);
   draft.commit.reset();
+  // The client has built with them, and they may be its user's own.
+  if (!draft.stack.git && !draft.revision.origin)
+    forgetBuildSecrets(request.stack, builds.secrets, draft.content.source);
   co_await checks_.resolveImages(draft.stack, request, draft.content.specs, draft.plan);
   checks_.pinLoopbackPorts(draft.content.specs, draft.plan);
   if (draft.revision.origin && draft.stack.revisions.empty())

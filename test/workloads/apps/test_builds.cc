@@ -45,6 +45,25 @@ Test(project_builds, a_service_with_an_image_is_built_only_on_request) {
   }
 }
 
+Test(project_builds, a_revision_keeps_no_secret_that_only_builds_use) {
+  apps::Source source;
+  source.composeFiles = {"compose.yaml"};
+  source.files = {{"compose.yaml", R"(
+services: {web: {image: "web:$TAG", env_file: both, volumes: ["./site:/site"]}}
+secrets: {a: {file: token}, b: {environment: TOKEN}, c: {environment: TAG}, d: {file: both},
+          e: {file: site/key}, ofTask: {file: password}})"},
+                  {"token", "1"},
+                  {"both", "A=2"},
+                  {"site/key", "3"},
+                  {"password", "4"}};
+  source.environment = {{"TOKEN", "5"}, {"TAG", "6"}};
+  apps::Source expected = source;
+  expected.files["token"].clear();
+  expected.environment.erase("TOKEN");
+  apps::forgetBuildSecrets("shop", {"a", "b", "c", "d", "e"}, source);
+  cr_expect(source == expected);
+}
+
 Test(project_builds, a_built_image_runs_only_on_its_platform) {
   apps::StackSpecs specs;
   specs.services["shop_web"] = "{}";

@@ -5,8 +5,10 @@
 
 #include "docker/built_image.h"
 #include "docker/image_reference.h"
+#include "docker/project_search.h"
 #include "labels/text.h"
 #include "workloads/apps/model/json_edit.h"
+#include "workloads/apps/model/request.h"
 
 namespace apps {
 namespace {
@@ -15,17 +17,19 @@ void addSecretKeys(const Json& references, std::set<std::string>& keys) {
   for (const Json& each : base::elements(references)) keys.emplace(base::text(each, "source"));
 }
 
-// A build secret must not become a secret of the stack.
-void dropBuildSecrets(const JsonEdit& given, JsonEdit& model) {
+// A build secret must not become a secret of the stack. Returns the keys of the dropped ones.
+std::set<std::string> dropBuildSecrets(const JsonEdit& given, JsonEdit& model) {
   std::set<std::string> ofBuilds, ofTasks;
   for (const auto& each : membersOf(given["services"])) {
     addSecretKeys(at(*each.second, "build.secrets"), ofBuilds);
     addSecretKeys(at(*each.second, "secrets"), ofTasks);
   }
+  std::erase_if(ofBuilds, [&ofTasks](const std::string& each) { return ofTasks.contains(each); });
   model.erase("secrets");
   for (const auto& [key, secret] : membersOf(given["secrets"])) {
-    if (ofTasks.contains(key) || !ofBuilds.contains(key)) model.setMember("secrets", key, *secret);
+    if (!ofBuilds.contains(key)) model.setMember("secrets", key, *secret);
   }
+  return ofBuilds;
 }
 
 }  // namespace
@@ -69,9 +73,26 @@ ProjectBuilds takeBuilds(const std::string& stack, const std::string& json, bool
       model.setMember("services", key, service.json());
     }
   }
-  dropBuildSecrets(given, model);
+  builds.secrets = dropBuildSecrets(given, model);
   builds.json = model.text();
   return builds;
+}
+
+void forgetBuildSecrets(const std::string& stack, const std::set<std::string>& secrets,
+                        Source& source) {
+  if (secrets.empty()) return;
+  docker::ProjectOptions options = optionsOf(stack, source);
+  const docker::ProjectSearch all = docker::searchFiles(source.files, options);
+  options.skippedSecrets = secrets;
+  const docker::ProjectSearch others = docker::searchFiles(source.files, std::move(options));
+  for (const std::string& path : all.paths()) {
+    const auto covers = [&path](const std::string& each) { return docker::isWithin(path, each); };
+    if (source.files.contains(path) && std::ranges::none_of(others.paths(), covers))
+      source.files[path].clear();
+  }
+  for (const std::string& name : all.variables()) {
+    if (!others.variables().contains(name)) source.environment.erase(name);
+  }
 }
 
 void useBuiltImage(const std::string& stack, const ServiceBuild& build, const BuiltImage& image,
