@@ -25,6 +25,15 @@ bool asksForDigest(const Service& service) {
          (image->tag.empty() || written.ends_with(image->digest));
 }
 
+// Returns the digest that the service had before its last change, or an empty string.
+std::string formerDigestOf(const Service& service) {
+  if (service.templates.size() < 2) return {};
+  const rapidjson::Document task = base::parseJson(service.templates[1].json);
+  const std::optional<docker::ImageReference> image =
+      docker::parseImageReference(base::text(part(task, "ContainerSpec"), "Image"));
+  return image ? image->digest : "";
+}
+
 }  // namespace
 
 ImageWatch::ImageWatch(Parts parts)
@@ -53,16 +62,22 @@ base::Task<> ImageWatch::apply(ImagePoller::Watcher watcher, std::string digest)
   const Service* known = parts_.directory.service(watcher.id).object;
   const bool isFirstCheck = handled_.try_emplace(watcher.id).second;
   if (!known || known->status.isUnderWay() || handled_[watcher.id] == digest ||
-      imageAskedFor(*known) != watcher.image || pinnedDigestOf(*known) == digest)
+      imageAskedFor(*known) != watcher.image)
     co_return;
+  if (pinnedDigestOf(*known) == digest) {
+    handled_[watcher.id] = std::move(digest);
+    co_return;
+  }
   const std::string name = known->asked.name, image = watcher.image.familiar() + "@" + digest;
   if (onlyNotifies(*known)) {
     if (std::exchange(reported_[watcher.id], digest) != digest && notify_)
       notify_("service " + name + " can be updated to " + image);
     co_return;
   }
-  // Only an earlier leader knew which image the rollback has undone.
-  const bool mayBeUndone = isFirstCheck && known->status.isRollback();
+  // Without a stored digest, only an earlier leader knew which image the rollback has undone.
+  const std::string former = formerDigestOf(*known);
+  const bool mayBeUndone =
+      known->status.isRollback() && (former.empty() ? isFirstCheck : former == digest);
   bool isDeployed = false;
   if (deployInStack_) isDeployed = co_await deployInStack_(name, image);
   if (!isDeployed && mayBeUndone) {
