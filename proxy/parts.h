@@ -122,7 +122,7 @@ struct Parts : Foundation {
   apps::Module apps{context, scheduler,        overlay,
                     ingress, orchestrator,     services,
                     hooks,   options.settings, options.agent.stateDir};
-  rollouts::Module rollouts{context, ingress, orchestrator, services, hooks};
+  rollouts::Module rollouts{context, scheduler, ingress, orchestrator, services, hooks};
   cleanup::Module cleanup{context, orchestrator,     services,
                           apps,    options.settings, options.agent.stateDir};
   diagnosis::Module diagnosis{context,

@@ -9,6 +9,7 @@
 #include "base/url.h"
 #include "cluster/catalog/volume_record.h"
 #include "docker/protection.h"
+#include "labels/update_labels.h"
 #include "operations/cleanup/image_removal.h"
 #include "proxy/api/protection_guard.h"
 #include "proxy/api/removal_rights.h"
@@ -57,9 +58,12 @@ base::Task<> PruneCalls::containers(Exchange& exchange, RouteMatch match) {
   const bool hasRecords = co_await awaitRecords();
   bool hasLocked = !hasRecords || !tasksThatNeedContainers().empty();
   for (const cluster::Node& node : parts_.nodes.nodes()) {
-    for (const auto& [id, entry] : parts_.index.of(node.id))
-      hasLocked =
-          hasLocked || catalog::findLabel(entry->second.labels, docker::protectionMarkLabel);
+    for (const auto& [id, entry] : parts_.index.of(node.id)) {
+      // The image watch may stop a container at any time, and needs it if the update fails.
+      hasLocked = hasLocked ||
+                  catalog::findLabel(entry->second.labels, docker::protectionMarkLabel) ||
+                  catalog::findLabel(entry->second.labels, labels::imageWatchLabel);
+    }
   }
   if (isLeftToEngines(exchange, hasLocked))
     co_return co_await parts_.all.prune(exchange, match, "containers");

@@ -4,8 +4,10 @@
 
 #include "base/duration.h"
 #include "base/json.h"
+#include "cluster/catalog/moving_name.h"
 #include "cluster/catalog/network_record.h"
 #include "docker/internal_objects.h"
+#include "docker/short_id.h"
 #include "docker/version.h"
 #include "labels/protection_labels.h"
 #include "labels/quantity.h"
@@ -59,7 +61,16 @@ std::vector<Prunable> prunableContainers(std::string_view list, const PruneRules
   std::vector<Prunable> found;
   const rapidjson::Document json = base::parseJson(list);
   if (!json.IsArray()) return found;
+  // A container is stopped for its replacement, and runs again if that fails.
+  std::set<std::string, std::less<>> replacing;
   for (const rapidjson::Value& each : json.GetArray()) {
+    for (const std::string& name : base::texts(each, "Names")) {
+      if (const auto moving = catalog::parseMovingName(name))
+        replacing.insert({moving->shortId, std::string(docker::shortId(base::text(each, "Id")))});
+    }
+  }
+  for (const rapidjson::Value& each : json.GetArray()) {
+    if (replacing.contains(docker::shortId(base::text(each, "Id")))) continue;
     const std::string_view state = base::text(each, "State");
     std::map<std::string, std::string> given = base::textMap(each, "Labels");
     const bool isCandidate = (state == "created" || state == "exited" || state == "dead") &&

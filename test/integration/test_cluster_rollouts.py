@@ -390,31 +390,40 @@ def test_a_service_whose_file_names_a_digest_is_not_watched(one, tmp_path):
         one.docker("stack", "rm", "pinned")
 
 
-def test_a_new_leader_does_not_undo_the_rollback_of_a_service(cluster):
+@pytest.mark.parametrize("watched", [True, False], ids=["by-the-watch", "by-a-user"])
+def test_the_watch_does_not_undo_the_rollback_of_a_service(cluster, watched):
     one = cluster[0]
-    image = f"{one.host.address}:5000/undone:1"
+    image, name = f"{one.host.address}:5000/undone:{watched}", "undone" if watched else "reverted"
     push(one, image, "old")
-    one.docker("service", "create", "--quiet", "--name=undone", "--init", "--container-label=io.drover.image.watch=1s",
-               "--update-monitor=1ms", "--rollback-monitor=1ms", image, "sleep", "1d")
+    one.docker("service", "create", "--quiet", f"--name={name}", "--init", "--update-monitor=1ms",
+               "--container-label=io.drover.image.watch=1s", "--rollback-monitor=1ms", image, "sleep", "1d")
 
     def update_state():
-        return one.api.get("/services/undone").json().get("UpdateStatus", {}).get("State")
+        return one.api.get(f"/services/{name}").json().get("UpdateStatus", {}).get("State")
 
     try:
-        push(one, image, "bad")
-        wait_until(lambda: update_state() == "completed", 60)
-        one.docker("service", "rollback", "--quiet", "undone")
-        for node in cluster:
-            node.stop()
-        for node in cluster:
-            node.start()
-        wait_until(lambda: any("service undone was rolled back" in each.log() for each in cluster), 60)
-        assert run_in(one, "undone", "cat /built") == "old"
+        if watched:
+            push(one, image, "bad")
+            wait_until(lambda: update_state() == "completed", 60)
+        else:  # The service gets the image under another tag, which the watch then finds under its own.
+            push(one, image + "-next", "bad")
+            one.docker("service", "update", "--quiet", f"--image={image}-next", name)
+        one.docker("service", "rollback", "--quiet", name)
+        if watched:
+            for node in cluster:
+                node.stop()
+            for node in cluster:
+                node.start()
+        else:
+            for command in (("pull", image + "-next"), ("tag", image + "-next", image), ("push", image)):
+                one.direct.docker(*command)
+        wait_until(lambda: any(f"service {name} was rolled back" in each.log() for each in cluster), 60)
+        assert run_in(one, name, "cat /built") == "old"
         push(one, image, "new")
         wait_until(lambda: update_state() == "completed", 60)
-        assert run_in(one, "undone", "cat /built") == "new"
+        assert run_in(one, name, "cat /built") == "new"
     finally:
-        one.docker("service", "rm", "undone")
+        one.docker("service", "rm", name)
 
 
 def test_a_container_keeps_its_fixed_address_on_a_network_of_the_engine(one, compose, tmp_path):
@@ -436,7 +445,7 @@ networks: {{lan: {{external: true}}}}"""})
                          [("up --wait", "1 gated"), ("start", "1 gated"), ("stop", ""), ("down", "")])
 def test_a_command_during_an_update_cancels_it(cluster, compose, tmp_path, order, command, serves):
     one, two, _ = cluster
-    variables = {"VERSION": "1", "IMAGE": f"{one.host.address}:5000/canceled:{order}-{command[:4].strip()}",
+    variables = {"VERSION": "1", "IMAGE": f"{one.host.address}:5000/canceled:{order}-{command.split()[0]}",
                  "RETRIES": "1000"}
     push(one, variables["IMAGE"], "old")
     # A container of the new image never serves if it starts while the gate is closed.
@@ -466,3 +475,23 @@ def test_a_command_during_an_update_cancels_it(cluster, compose, tmp_path, order
     running = ["shop"] if serves else []
     wait_until(lambda: one.docker("ps", "--format={{.Names}}", "--filter=name=shop").split() == running, 30)
     assert logged("failed to update a container") == failures
+
+
+def test_a_container_that_was_stopped_for_an_update_survives_a_prune_and_is_not_revived(cluster, compose, tmp_path):
+    one, two, _ = cluster
+    variables = {"VERSION": "1", "IMAGE": f"{one.host.address}:5000/pruned:1", "RETRIES": "1000"}
+    push(one, variables["IMAGE"], "old")
+    more = f"      io.drover.node: {two.name}\n    restart: always\n"
+    write(tmp_path, {"compose.yaml": SHOP.replace("update.order: start-first", "image.watch: 1s") + more})
+    assert compose(one, "up", "--wait", **variables).returncode == 0
+
+    def policy():
+        return two.direct.docker("inspect", "--format={{.HostConfig.RestartPolicy.Name}}", "shop")
+
+    push(one, variables["IMAGE"], "; mkfifo /built #")  # The container waits for that file.
+    [successor] = wait_until(lambda: one.docker("ps", "--quiet", "--filter=name=shop.moving").split(), 60)
+    one.docker("container", "prune", "--force")
+    assert policy() == "unless-stopped"
+    one.docker("kill", successor)
+    wait_until(lambda: published(one) == "1 old", 60, what=lambda: containers(one))
+    assert policy() == "always"

@@ -25,9 +25,13 @@ std::string specOfContainer(const catalog::Context& c,
 }
 
 // Returns why the container cannot be replaced by itself, or an empty string.
-std::string whyTied(const catalog::Context& c, const orchestrator::Relocation& relocation,
+std::string whyTied(const catalog::Context& c, const scheduler::Scheduler& scheduler,
+                    const orchestrator::Relocation& relocation,
                     const catalog::ContainerIndex::Entry& entry) {
   if (c.index.globals().contains(entry.first)) return "it is a global container";
+  // A failover would start both the container and its successor on the volume.
+  if (scheduler.managedVolumeOf(entry.first, &scheduler::ManagedVolume::failsOver))
+    return "it has a volume that fails over";
   if (hasCopiedFiles(c.store, catalog::labelMapOf(entry.second)))
     return "Compose has copied configs or secrets into it";
   for (const orchestrator::Unit& unit : relocation.unitsOn(entry.second.owner)) {
@@ -39,9 +43,11 @@ std::string whyTied(const catalog::Context& c, const orchestrator::Relocation& r
 
 }  // namespace
 
-ContainerUpdates::ContainerUpdates(catalog::Context& c, orchestrator::Module& orchestrator,
+ContainerUpdates::ContainerUpdates(catalog::Context& c, const scheduler::Scheduler& scheduler,
+                                   orchestrator::Module& orchestrator,
                                    services::ImageUpdate& images, Rollouts& rollouts, Notify notify)
     : c_(c),
+      scheduler_(scheduler),
       orchestrator_(orchestrator),
       rollouts_(rollouts),
       notify_(std::move(notify)),
@@ -195,7 +201,8 @@ base::Task<base::Status> ContainerUpdates::replace(cluster::Node node, WatchedCo
     co_return base::Status::failed(
         "the engine has pulled its image incompletely, and cannot inspect it; update it with "
         "\"docker compose up\", and upgrade the engine");
-  if (const std::string why = whyTied(c_, orchestrator_.relocation, *entry); !why.empty())
+  if (const std::string why = whyTied(c_, scheduler_, orchestrator_.relocation, *entry);
+      !why.empty())
     co_return base::Status::failed(why + "; update it with \"docker compose up\"");
   const base::Result<std::string> spec =
       updatedSpec(specOfContainer(c_, *entry), inspected.body, oldImage.body, imageId);

@@ -15,8 +15,9 @@ namespace rollouts {
 class ContainerUpdates {
  public:
   // All must outlive it.
-  ContainerUpdates(catalog::Context& c, orchestrator::Module& orchestrator,
-                   services::ImageUpdate& images, Rollouts& rollouts, Notify notify);
+  ContainerUpdates(catalog::Context& c, const scheduler::Scheduler& scheduler,
+                   orchestrator::Module& orchestrator, services::ImageUpdate& images,
+                   Rollouts& rollouts, Notify notify);
 
  private:
   using Watcher = services::ImagePoller::Watcher;
@@ -33,6 +34,7 @@ class ContainerUpdates {
                                       std::string successor);
 
   catalog::Context& c_;
+  const scheduler::Scheduler& scheduler_;
   orchestrator::Module& orchestrator_;
   Rollouts& rollouts_;
   const Notify notify_;

@@ -2,14 +2,14 @@
 
 namespace rollouts {
 
-Module::Module(catalog::Context& c, ingress::Module& ingress, orchestrator::Module& orchestrator,
-               services::Module& services, hooks::Module& hooks)
+Module::Module(catalog::Context& c, scheduler::Module& placement, ingress::Module& ingress,
+               orchestrator::Module& orchestrator, services::Module& services, hooks::Module& hooks)
     : notify([&c, &hooks](std::string event, std::string text) {
         if (event == "image-available") c.log.info("a new image is available", {{"reason", text}});
         hooks.runner.tell(hooks.watch.made(std::move(event), std::move(text)));
       }),
       rollouts(c, ingress, orchestrator, notify),
-      updates(c, orchestrator, services.images, rollouts, notify) {
+      updates(c, placement.scheduler, orchestrator, services.images, rollouts, notify) {
   services.imageWatch.onAvailable(std::bind_front(notify, "image-available"));
 }
 

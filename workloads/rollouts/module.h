@@ -9,8 +9,8 @@
 namespace rollouts {
 
 struct Module {
-  Module(catalog::Context& c, ingress::Module& ingress, orchestrator::Module& orchestrator,
-         services::Module& services, hooks::Module& hooks);
+  Module(catalog::Context& c, scheduler::Module& placement, ingress::Module& ingress,
+         orchestrator::Module& orchestrator, services::Module& services, hooks::Module& hooks);
 
   const Notify notify;
   Rollouts rollouts;

@@ -7,6 +7,7 @@
 #include "cluster/catalog/unknown_route.h"
 #include "docker/short_id.h"
 #include "labels/update_labels.h"
+#include "workloads/orchestrator/move/revival.h"
 #include "workloads/rollouts/copied_files.h"
 
 namespace rollouts {
@@ -188,7 +189,11 @@ base::Task<> Rollouts::cancelHere(std::string container) {
                                   " is just being replaced with a new image; repeat the command");
   const cluster::Node here = catalog::NodeClient::here();
   catalog::NodeReply reply = co_await c_.nodeClient.stop(here, successor->id);
-  if (reply.done || reply.status == 404) reply = co_await c_.nodeClient.remove(here, successor->id);
+  if (reply.status != 404) requireDone(reply, "stop container " + successor->name);
+  const base::Status restored =
+      co_await orchestrator::restoreRevival(c_.nodeClient, here, container, successor->id);
+  restored.throwIfFailed();
+  reply = co_await c_.nodeClient.remove(here, successor->id);
   requireDone(reply, "remove container " + successor->name);
   orchestrator_.names.removed(c_.nodes.self(), successor->id, {successor->name});
   co_await c_.publisher.published();

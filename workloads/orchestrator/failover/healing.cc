@@ -256,7 +256,12 @@ std::optional<Healing::Place> Healing::placeOf(const catalog::ContainerIndex::En
   const auto& [id, facts] = lost;
   if (facts.names.empty()) return std::nullopt;
   std::optional<catalog::MovingName> moving = catalog::parseMovingName(facts.names.front());
-  if (!moving) return Place{facts.names.front(), {}, facts.running};
+  if (!moving) {
+    // The image watch stops a container for as long as its successor is on trial.
+    const bool wasOnHold =
+        !parts_.index.named(catalog::movingName(facts.names.front(), id)).empty();
+    return Place{facts.names.front(), {}, facts.running || wasOnHold};
+  }
   for (const auto& [earlier, healed] : parts_.store.list(healedKind, moving->shortId)) {
     if (healed.successor != id) return std::nullopt;
     return Place{healed.name, holderOf(healed, earlier), healed.ran};

@@ -15,6 +15,7 @@
 #include "overlay/model/endpoint_config.h"
 #include "workloads/orchestrator/model/container_labels.h"
 #include "workloads/orchestrator/model/healed.h"
+#include "workloads/orchestrator/move/revival.h"
 
 namespace orchestrator {
 namespace {
@@ -185,6 +186,10 @@ base::Task<base::Status> ContainerMove::startBeside(const Members& members) {
 
 base::Task<base::Status> ContainerMove::startInstead(Members& members) {
   base::Status ready = co_await areAsTheyWere(members);
+  for (const Member& each : members) {
+    if (ready.ok() && each.from.id == each.to.id)
+      ready = co_await preventRevival(parts_.nodeClient, each.from, each.old);
+  }
   if (!ready.ok()) co_return ready;
   for (Member& each : members) each.wasStopped = true;
   ready = co_await stopOld(members);
@@ -255,7 +260,10 @@ base::Task<base::Status> ContainerMove::keepNames(const Members& members) {
 // The successors go. Old ones that were stopped for them run again, with their addresses.
 base::Task<base::Status> ContainerMove::goBack(const Members& members) {
   for (auto each = members.rbegin(); each != members.rend(); ++each) {
-    base::Status removed = co_await remove(each->to, each->successor, each->waiting);
+    base::Status removed;
+    if (each->stopsFirst && each->from.id == each->to.id)
+      removed = co_await restoreRevival(parts_.nodeClient, each->to, each->old, each->successor);
+    if (removed.ok()) removed = co_await remove(each->to, each->successor, each->waiting);
     if (!removed.ok()) co_return removed;
   }
   base::Status all;
