@@ -407,7 +407,8 @@ def test_the_watch_does_not_undo_the_rollback_of_a_service(cluster, watched):
             wait_until(lambda: update_state() == "completed", 60)
         else:  # The service gets the image under another tag, which the watch then finds under its own.
             push(one, image + "-next", "bad")
-            one.docker("service", "update", "--quiet", f"--image={image}-next", name)
+            digest = one.api.get(f"/distribution/{image}-next/json").json()["Descriptor"]["digest"]
+            one.docker("service", "update", "--quiet", f"--image={image}-next@{digest}", name)
         one.docker("service", "rollback", "--quiet", name)
         if watched:
             for node in cluster:
@@ -417,7 +418,8 @@ def test_the_watch_does_not_undo_the_rollback_of_a_service(cluster, watched):
         else:
             for command in (("pull", image + "-next"), ("tag", image + "-next", image), ("push", image)):
                 one.direct.docker(*command)
-        wait_until(lambda: any(f"service {name} was rolled back" in each.log() for each in cluster), 60)
+        wait_until(lambda: any(f"service {name} was rolled back" in each.log() for each in cluster), 60,
+                   what=lambda: one.api.get(f"/services/{name}").body)
         assert run_in(one, name, "cat /built") == "old"
         push(one, image, "new")
         wait_until(lambda: update_state() == "completed", 60)
