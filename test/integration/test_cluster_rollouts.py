@@ -390,10 +390,10 @@ def test_a_service_whose_file_names_a_digest_is_not_watched(one, tmp_path):
         one.docker("stack", "rm", "pinned")
 
 
-@pytest.mark.parametrize("watched", [True, False], ids=["by-the-watch", "by-a-user"])
-def test_the_watch_does_not_undo_the_rollback_of_a_service(cluster, watched):
+@pytest.mark.parametrize("name", ["watched", "pinned", "unpinned"])
+def test_the_watch_does_not_undo_the_rollback_of_a_service(cluster, name):
     one = cluster[0]
-    image, name = f"{one.host.address}:5000/undone:{watched}", "undone" if watched else "reverted"
+    image, watched = f"{one.host.address}:5000/undone:{name}", name == "watched"
     push(one, image, "old")
     one.docker("service", "create", "--quiet", f"--name={name}", "--init", "--update-monitor=1ms",
                "--container-label=io.drover.image.watch=1s", "--rollback-monitor=1ms", image, "sleep", "1d")
@@ -405,19 +405,19 @@ def test_the_watch_does_not_undo_the_rollback_of_a_service(cluster, watched):
         if watched:
             push(one, image, "bad")
             wait_until(lambda: update_state() == "completed", 60)
-        else:  # The service gets the image under another tag, which the watch then finds under its own.
+        else:  # The service has another tag while its own one moves, so no check comes before the rollback.
             push(one, image + "-next", "bad")
             digest = one.api.get(f"/distribution/{image}-next/json").json()["Descriptor"]["digest"]
-            one.docker("service", "update", "--quiet", f"--image={image}-next@{digest}", name)
+            other = f"{image}-next@{digest}" if name == "pinned" else "busybox"
+            one.docker("service", "update", "--quiet", "--no-resolve-image", f"--image={other}", name)
+            for command in (("pull", image + "-next"), ("tag", image + "-next", image), ("push", image)):
+                one.direct.docker(*command)
         one.docker("service", "rollback", "--quiet", name)
         if watched:
             for node in cluster:
                 node.stop()
             for node in cluster:
                 node.start()
-        else:
-            for command in (("pull", image + "-next"), ("tag", image + "-next", image), ("push", image)):
-                one.direct.docker(*command)
         wait_until(lambda: any(f"service {name} was rolled back" in each.log() for each in cluster), 60,
                    what=lambda: one.api.get(f"/services/{name}").body)
         assert run_in(one, name, "cat /built") == "old"

@@ -49,6 +49,7 @@ std::vector<ImagePoller::Watcher> ImageWatch::watchers() {
   };
   std::erase_if(handled_, isGone);
   std::erase_if(reported_, isGone);
+  std::erase_if(checkedUpdates_, isGone);
   std::vector<ImagePoller::Watcher> all;
   for (const auto& [id, service] : parts_.directory.services()) {
     if (service.asked.watch.count() == 0 || asksForDigest(service)) continue;
@@ -60,10 +61,10 @@ std::vector<ImagePoller::Watcher> ImageWatch::watchers() {
 
 base::Task<> ImageWatch::apply(ImagePoller::Watcher watcher, std::string digest) {
   const Service* known = parts_.directory.service(watcher.id).object;
-  const bool isFirstCheck = handled_.try_emplace(watcher.id).second;
-  if (!known || known->status.isUnderWay() || handled_[watcher.id] == digest ||
-      imageAskedFor(*known) != watcher.image)
-    co_return;
+  if (!known || known->status.isUnderWay() || imageAskedFor(*known) != watcher.image) co_return;
+  const Instant started = known->status.started;
+  const bool isFirstCheck = std::exchange(checkedUpdates_[watcher.id], started) != started;
+  if (handled_[watcher.id] == digest) co_return;
   if (pinnedDigestOf(*known) == digest) {
     handled_[watcher.id] = std::move(digest);
     co_return;
@@ -74,7 +75,7 @@ base::Task<> ImageWatch::apply(ImagePoller::Watcher watcher, std::string digest)
       notify_("service " + name + " can be updated to " + image);
     co_return;
   }
-  // Without a stored digest, only an earlier leader knew which image the rollback has undone.
+  // If the undone spec named only a tag, it may have run the image that is found next.
   const std::string former = formerDigestOf(*known);
   const bool mayBeUndone =
       known->status.isRollback() && (former.empty() ? isFirstCheck : former == digest);

@@ -38,6 +38,7 @@ class ImageWatch {
   DeployInStack deployInStack_;
   // By service, the last digest that was deployed, and the last one that was only reported.
   std::map<std::string, std::string> handled_, reported_;
+  std::map<std::string, Instant> checkedUpdates_;  // by service, the start of its last update
   ImagePoller poller_;
 };
 
