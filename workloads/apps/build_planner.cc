@@ -127,6 +127,7 @@ base::Task<BuiltImageMap> BuildPlanner::buildCommit(const DeployRequest& request
                       [&draft](const std::string& path) { return draft.commit->resolve(path); },
                       project.isPreview,
                       request.isRestricted};
+  options.hasFile = [&draft](const auto& path) { return draft.commit->entries().contains(path); };
   // The first pass finds the Dockerfiles.
   BakeFile file = bakeFileOf(project.builds, options);
   contextFiles(*draft.commit, file.paths);

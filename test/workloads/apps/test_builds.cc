@@ -115,6 +115,25 @@ Test(bake_file, a_preview_has_its_own_cache_mounts) {
     cr_expect(bakeTarget(build, true).starts_with("400 service web: build"), "%s", build);
 }
 
+Test(bake_file, a_linked_dockerfile_never_loses_its_ignore_file) {
+  using Paths = std::set<std::string>;
+  const auto pathsRead = [](const std::map<std::string, std::string>& links, const Paths& files) {
+    apps::BakeOptions options{"shop", "", "t", [&links](const std::string& path) {
+                                return std::optional(links.contains(path) ? links.at(path) : path);
+                              }};
+    options.hasFile = [&files](const std::string& path) { return files.contains(path); };
+    const auto paths = apps::bakeFileOf({{"web", R"({"dockerfile":"prod"})"}}, options).paths;
+    return Paths(paths.begin(), paths.end());
+  };
+  std::map<std::string, std::string> links{{"prod", "base"}};
+  cr_expect(pathsRead(links, {}).contains("base"));
+  for (const Paths& files : {Paths{"prod.dockerignore"}, Paths{"base.dockerignore"}})
+    cr_expect_throw(pathsRead(links, files), base::ApiError);
+  links["prod.dockerignore"] = links["base.dockerignore"] = "common";
+  const Paths read = pathsRead(links, {"common"});
+  cr_expect(read.contains("base.dockerignore") && read.contains("common"));
+}
+
 Test(bake_file, the_image_of_another_service_is_its_build_unless_a_stage_has_the_name) {
   const auto contexts = [](const std::string& dockerfile) -> std::string {
     const std::string web = apps::JsonEdit().setText("dockerfile_inline", dockerfile).text();

@@ -100,13 +100,24 @@ class TargetMapper {
     const std::string root = pathOf(options_.directory, context.empty() ? "." : context);
     json_.setText("context", "source/" + root);
     if (!target_.inlineDockerfile.empty()) return;
-    target_.dockerfile = pathOf(root, given.empty() ? "Dockerfile" : given);
-    file_.paths.push_back(target_.dockerfile + ".dockerignore");
+    const std::string name = given.empty() ? "Dockerfile" : given;
+    target_.dockerfile = pathOf(root, name);
+    mapIgnoreFile(root, name);
     // Buildx joins it to the context.
     std::string relative;
     for (std::string rest = root; !rest.empty(); rest = docker::directoryOf(rest))
       relative += "../";
     json_.setText("dockerfile", relative + target_.dockerfile);
+  }
+
+  // Buildx gets the Dockerfile's path without links, and looks for the ignore file beside that.
+  void mapIgnoreFile(const std::string& root, const std::string& dockerfile) {
+    const std::string wanted = pathOf(root, dockerfile + ".dockerignore");
+    const std::string found = pathOf("", target_.dockerfile + ".dockerignore");
+    file_.paths.push_back(target_.dockerfile + ".dockerignore");
+    if (wanted != found && (options_.hasFile(wanted) || options_.hasFile(found)))
+      build_.refuse(dockerfile + " is a link, and its .dockerignore file is not that of " +
+                    target_.dockerfile + "; replace the link with a file, or link both files");
   }
 
   void mapOtherContexts() {

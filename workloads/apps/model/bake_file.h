@@ -22,6 +22,7 @@ struct BakeOptions {
   std::function<std::optional<std::string>(const std::string& path)> resolve;
   bool isPreview = true, isRestricted = true;
   std::map<std::string, std::string> dockerfiles = {};  // their texts by path, if they are known
+  std::function<bool(const std::string& path)> hasFile = [](const std::string&) { return false; };
 };
 
 struct BakeFile {
