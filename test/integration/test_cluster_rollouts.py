@@ -497,3 +497,21 @@ def test_a_container_that_was_stopped_for_an_update_survives_a_prune_and_is_not_
     one.docker("kill", successor)
     wait_until(lambda: published(one) == "1 old", 60, what=lambda: containers(one))
     assert policy() == "always"
+
+
+def test_an_update_continues_after_a_restart_of_the_containers_node(cluster, compose, tmp_path):
+    one = cluster[0]
+    leader = one.docker("node", "ls", "--format={{.ManagerStatus}} {{.Hostname}}").partition("Leader ")[2].split()[0]
+    other = next(each for each in cluster[1:] if each.name != leader)
+    variables = {"VERSION": "1", "IMAGE": f"{one.host.address}:5000/continued:1", "RETRIES": "1000"}
+    push(one, variables["IMAGE"], "old")
+    more = f"      io.drover.node: {other.name}\n"
+    write(tmp_path, {"compose.yaml": SHOP.replace("update.order: start-first", "image.watch: 1s") + more})
+    assert compose(one, "up", "--wait", **variables).returncode == 0
+    push(one, variables["IMAGE"], "; mkfifo /built #")  # The container waits for that file.
+    [successor] = wait_until(lambda: one.docker("ps", "--quiet", "--filter=name=shop.moving").split(), 60)
+    other.kill_hard()
+    other.start()
+    other.direct.docker("exec", successor, "sh", "-c", "echo new >/built")
+    wait_until(lambda: one.docker("ps", "--quiet", "--filter=name=^shop$") == successor, 60)
+    wait_until(lambda: published(one) == "1 new", 30)

@@ -17,6 +17,8 @@
 namespace rollouts {
 namespace {
 
+constexpr std::chrono::seconds nodeRestartsWithin(60), askNodeEvery(1);
+
 std::string specOfContainer(const catalog::Context& c,
                             const catalog::ContainerIndex::Entry& entry) {
   const cluster::Record* spec =
@@ -39,6 +41,11 @@ std::string whyTied(const catalog::Context& c, const scheduler::Scheduler& sched
       return "other containers link to it, share its namespaces or volumes, or are its sidekicks";
   }
   return {};
+}
+
+// Returns false if a client has interrupted the update, or a node or a registry did not respond.
+bool isVerdict(const base::Status& status) {
+  return status.code() != orchestrator::updateInterrupted && status.code() != 503;
 }
 
 }  // namespace
@@ -214,8 +221,8 @@ base::Task<base::Status> ContainerUpdates::replace(cluster::Node node, WatchedCo
   const base::Result<orchestrator::Unit> moved =
       co_await orchestrator_.moves.run(std::move(unit), node, node, &update);
   if (moved.ok()) co_return base::Status();
-  // The next check finds the container as the client has left it.
-  if (moved.status().code() == orchestrator::updateInterrupted) moved.status().throwIfFailed();
+  // The next check tries again.
+  if (!isVerdict(moved.status())) moved.status().throwIfFailed();
   history_.markFailed(watched, digest);
   // The next `docker compose up` would otherwise install the image that has just failed.
   base::HttpCall tag = catalog::changeCall(
@@ -232,10 +239,13 @@ base::Task<base::Status> ContainerUpdates::replace(cluster::Node node, WatchedCo
 
 base::Task<base::Status> ContainerUpdates::awaitReady(cluster::Node node, std::string predecessor,
                                                       std::string successor) {
-  base::Task<> wait =
-      rollouts_.awaitReady(std::move(node), std::move(successor), std::move(predecessor));
-  const base::Status ready = co_await base::statusOf(std::move(wait));
-  if (ready.ok() || ready.code() == orchestrator::updateInterrupted) co_return ready;
+  base::Status ready = co_await base::statusOf(rollouts_.awaitReady(node, successor, predecessor));
+  for (const base::Time end = c_.loop.now() + nodeRestartsWithin;
+       ready.code() == 503 && c_.loop.now() < end;) {
+    co_await base::sleepFor(c_.loop, askNodeEvery);
+    ready = co_await base::statusOf(rollouts_.awaitReady(node, successor, predecessor));
+  }
+  if (ready.ok() || !isVerdict(ready)) co_return ready;
   co_return base::Status::failed("the new container " + ready.why());
 }
 

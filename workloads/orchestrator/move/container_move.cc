@@ -100,6 +100,8 @@ base::Task<base::Result<Unit>> ContainerMove::attempt(Unit unit, cluster::Node f
     const Update* own = each == 0 ? update : nullptr;
     base::Result<Member> made = co_await makeSuccessor(std::move(pair), members, own);
     done = made.status();
+    // A failed pull or a full disk says nothing about the new image.
+    if (own && done.code() >= 500) done = {503, done.why()};
     if (made.ok()) members.push_back(std::move(made.value()));
   }
   if (done.ok() && std::ranges::any_of(members, &Member::stopsFirst)) {
@@ -112,8 +114,8 @@ base::Task<base::Result<Unit>> ContainerMove::attempt(Unit unit, cluster::Node f
     // What is not undone now is left to settle().
     base::Status back = co_await goBack(members);
     if (back.ok()) co_return done;
-    co_return base::Status::failed(done.why() +
-                                   "; the move has not been rolled back yet: " + back.why());
+    co_return base::Status(done.code(),
+                           done.why() + "; the move has not been rolled back yet: " + back.why());
   }
   Unit successors;
   for (const Member& each : members) {
