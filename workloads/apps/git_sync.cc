@@ -11,6 +11,10 @@
 namespace apps {
 namespace {
 
+// For a stack that does not poll, after its webhook's sync has failed for another cause than the
+// commit.
+constexpr std::chrono::seconds retrySyncEvery(60);
+
 // Compose takes what follows a $ in a password for the name of a variable.
 std::string withoutVariableName(std::string warning) {
   static const RE2 name(R"(The "[^"]*" variable)");
@@ -52,17 +56,25 @@ void GitSync::poll() {
   if (!site_.context.leadership.hasQuorum()) return;
   const base::Time now = site_.context.loop.now();
   for (const auto& [name, stack] : stacks_.all()) {
-    if (!stack.git || stack.git->poll.count() == 0) continue;
+    if (!stack.git) continue;
+    const bool polls = stack.git->poll.count() > 0;
+    if (!polls && (stack.git->error.empty() || stack.git->hasErrorOfCommit())) {
+      polledAt_.erase(name);
+      continue;
+    }
+    const std::chrono::seconds interval = polls ? stack.git->poll : retrySyncEvery;
     base::Time& last = polledAt_.try_emplace(name, now).first->second;
-    if (now >= last + stack.git->poll) {
+    if (now >= last + interval) {
       last = now;
+      if (!polls) requested_.insert(name);
       if (!syncing_.contains(name) || builds_.runningOf(name)) lookForCommit(name);
     }
-    controller_.wakeAt(last + stack.git->poll);
+    controller_.wakeAt(last + interval);
   }
 }
 
 void GitSync::startSync(const std::string& stack) {
+  requested_.insert(stack);
   lookForCommit(stack);
   tasks_.spawn(previews_.refresh(stack));
 }
@@ -101,6 +113,7 @@ base::Task<> GitSync::keepSyncing(std::string name) {
 }
 
 base::Task<> GitSync::syncNewCommit(std::string name) {
+  const bool isRequested = requested_.erase(name) > 0;
   const Stack stack = stacks_.copyOf(name);
   auto services = stacks_.services(name);
   // A push does not undo `stack stop` or `docker stack rm`.
@@ -124,7 +137,10 @@ base::Task<> GitSync::syncNewCommit(std::string name) {
     if (const std::optional<StackBuild> build = builds_.runningOf(name);
         build && (build->commit == head.commit || build->source != stack.git->remote.text()))
       co_return;
-    if (head.commit != commit) {
+    // CI calls when an image is ready, and an earlier call may have deployed its commit without it.
+    const bool awaitsImages = isRequested && stack.git->poll.count() == 0 &&
+                              !stack.git->hasErrorOfCommit() && stack.current().rollbackTo == 0;
+    if (head.commit != commit || awaitsImages) {
       request.git->commit = head.commit;
       const api::Plan plan = co_await planner_.deploy(request);
       // This build may have canceled that of a newer commit on another node.

@@ -4,6 +4,7 @@
 // webhook or a request. A commit is tried once, unless a user asks again.
 
 #include <map>
+#include <set>
 #include <string>
 
 #include "workloads/apps/planner.h"
@@ -44,6 +45,7 @@ class GitSync : public services::GitStacks {
   const ReportFailure reportFailure_;
   std::map<std::string, base::Time> polledAt_;  // by stack
   std::map<std::string, bool> syncing_;         // stacks, and whether to look once more
+  std::set<std::string> requested_;             // stacks whose next sync a webhook has asked for
   catalog::Controller controller_;
   base::Scope tasks_;
 };
