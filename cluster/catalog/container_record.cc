@@ -165,7 +165,9 @@ std::optional<ContainerFacts> containerFacts(std::string_view id, std::string_vi
   facts.imageId = text(entry, "ImageID");
   facts.labels = withoutRequests(labelsOf(entry));
   const std::string* asked = findLabel(facts.labels, docker::askedImageLabel);
-  if (asked && !asked->empty() && facts.image.starts_with("sha256:")) facts.image = *asked;
+  const bool isPinned =
+      facts.image.starts_with("sha256:") || facts.image.find("@sha256:") != std::string::npos;
+  if (asked && !asked->empty() && isPinned) facts.image = *asked;
   takeMounts(facts, entry);
   takeEndpoints(facts, entry);
   std::string_view state = text(entry, "State");

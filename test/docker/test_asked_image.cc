@@ -27,6 +27,10 @@ Test(asked_image, a_body_with_an_id_keeps_what_was_asked_in_a_label) {
     cr_expect_eq(withImageId(body, "sha256:i"),
                  R"({"Image":"sha256:i","Labels":{"io.drover.image":"web@sha256:d"}})");
   }
+  const std::string pinned = R"({"Image":"w@sha256:d","Labels":{"io.drover.image":"w:1"}})";
+  cr_expect_eq(withImageId(pinned, "sha256:i"),
+               R"({"Image":"sha256:i","Labels":{"io.drover.image":"w:1"}})");
+  cr_expect_eq(withAskedImage(pinned), R"({"Image":"w:1","Labels":{}})");
   // One that a client wrote is no longer true.
   cr_expect_eq(
       withImageId(R"({"Image":"w@sha256:d","Labels":{"io.drover.image":"x"}})", "sha256:i"),

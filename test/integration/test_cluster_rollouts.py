@@ -5,11 +5,12 @@ import time
 
 import pytest
 from harness import plugin
-from harness.cluster import clustered
+from harness.cluster import await_agreement, await_voters, clustered
 from harness.engine import wait_until
 from harness.spanning import inside
 from harness.stacks import QUICK, compose_option, git_server, remove_all, run_in, stack, write
 from test_cluster_balance import ENTRIES, Clients, answering
+from test_cluster_healing import only
 
 pytestmark = pytest.mark.current_docker
 SHOP = """
@@ -31,7 +32,7 @@ services:
 
 @pytest.fixture(scope="module")
 def cluster(lab, workdir, config_dir):
-    with clustered(lab, workdir, config_dir, ENTRIES, compose_option()) as nodes:
+    with clustered(lab, workdir, config_dir, ENTRIES, compose_option(), "--webhook-listen=0.0.0.0:8099") as nodes:
         yield nodes
 
 
@@ -515,3 +516,53 @@ def test_an_update_continues_after_a_restart_of_the_containers_node(cluster, com
     other.direct.docker("exec", successor, "sh", "-c", "echo new >/built")
     wait_until(lambda: one.docker("ps", "--quiet", "--filter=name=^shop$") == successor, 60)
     wait_until(lambda: published(one) == "1 new", 30)
+
+
+def test_a_webhook_without_polling_deploys_a_later_image_of_the_same_commit(lab, one, tmp_path):
+    image = f"{one.host.address}:5000/late:1"
+    push(one, image, "first")
+    with git_server(lab.hosts[0], tmp_path, port=9445) as git:
+        git.commit("late", {"compose.yaml": f"services: {{web: {{image: '{image}', init: true, command: sleep 1d, "
+                                            f"deploy: {QUICK}}}}}"})
+        try:
+            plugin.run(one, "stack", "deploy", "late", "--git", git.url("late"), "--ca", git.ca, "--poll=off",
+                       timeout=180)
+            token = plugin.drover(one, "webhook", "create", "sync", "late")
+            push(one, image, "second")
+            one.host.run("curl", "-sf", "-XPOST", f"http://{one.host.address}:8099/drover/hooks/{token}")
+            wait_until(lambda: [stack(one, "late")[each] for each in ("Revision", "State")] == [2, "deployed"], 90)
+            assert run_in(one, "late_web", "cat /built") == "second"
+        finally:
+            remove_all(one)
+
+
+@pytest.mark.parametrize("number", [1, 2], ids=["containerd", "classic"])
+def test_a_failover_keeps_the_image_that_the_watch_has_accepted(cluster, compose, tmp_path, number):
+    one, lost = cluster[0], cluster[number]
+    await_voters(cluster)
+    variables = {"VERSION": "1", "IMAGE": f"{one.host.address}:5000/rescheduled:{number}"}
+    push(one, variables["IMAGE"], f"old{number}")
+    more = "      io.drover.image.watch: 1s\n      io.drover.reschedule: on-node-failure\n"
+    write(tmp_path, {"compose.yaml": SHOP + more})
+    with only(lost, cluster):
+        assert compose(one, "up", "--wait", **variables).returncode == 0
+    push(one, variables["IMAGE"], f"good{number}")
+    wait_until(lambda: published(one) == f"1 good{number}" and containers(one) == ["shop"], 60)
+    failures = sum(each.log().count("failed to update a container") for each in cluster)
+    push(one, variables["IMAGE"], "broken >/w; echo")
+    wait_until(lambda: sum(each.log().count("failed to update a container") for each in cluster) > failures, 60)
+    first = one.docker("inspect", "--format={{.Id}}", "shop")
+    with only(one, cluster):
+        lost.host.cut()
+        try:
+            wait_until(lambda: one.docker("ps", "--quiet", "--no-trunc", "--filter=name=^shop$") not in ("", first),
+                       120, what=lambda: one.docker("ps", "--all"))
+            wait_until(lambda: published(one) == f"1 good{number}", 60, what=lambda: published(one))
+            assert one.docker("inspect", "--format={{.Config.Image}}", "shop") == variables["IMAGE"]
+            push(one, variables["IMAGE"], f"later{number}")
+            wait_until(lambda: published(one) == f"1 later{number}", 60, what=lambda: published(one))
+        finally:
+            lost.host.mend()
+            await_agreement(cluster, 60)
+    wait_until(lambda: containers(one) == ["shop"], 60, what=lambda: containers(one))
+    assert compose(one, "up", "--wait", **variables).returncode == 0 and published(one) == f"1 later{number}"

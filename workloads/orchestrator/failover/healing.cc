@@ -5,11 +5,15 @@
 
 #include "cluster/catalog/container_spec.h"
 #include "cluster/catalog/held_claim.h"
+#include "cluster/catalog/image_record.h"
 #include "cluster/catalog/moving_name.h"
 #include "cluster/catalog/offline_lists.h"
 #include "cluster/catalog/witnesses.h"
+#include "docker/asked_image.h"
+#include "docker/image_reference.h"
 #include "docker/short_id.h"
 #include "labels/decode.h"
+#include "labels/update_labels.h"
 #include "workloads/orchestrator/failover/fencing.h"
 #include "workloads/orchestrator/model/container_labels.h"
 
@@ -30,6 +34,24 @@ constexpr size_t healedAtOnce = 8;
 
 const std::string& holderOf(const Healed& healed, const std::string& lost) {
   return healed.holder.empty() ? lost : healed.holder;
+}
+
+// Returns the registry's name, with a digest, for the image of a container that watches its tag, or
+// an empty string. The tag may mean an image that has failed, or that only the lost node has.
+std::string watchedImageOf(const cluster::Records& records,
+                           const catalog::ContainerIndex::Container& container,
+                           const std::string& asked) {
+  const cluster::Record* record =
+      records.find(container.owner, std::string(catalog::imageKind.prefix) + container.imageId);
+  if (!record || !catalog::findLabel(container.labels, labels::imageWatchLabel)) return {};
+  const catalog::ImageFacts facts =
+      catalog::imageFacts(record->value).value_or(catalog::ImageFacts());
+  const std::string repository = docker::imageRepository(docker::listedImageName(asked));
+  for (const std::string& each : facts.names) {
+    if (each.starts_with(repository + "@")) return each;
+  }
+  // The containerd store drops the name of an image whose tag has moved, and its ID is its digest.
+  return repository + "@" + container.imageId;
 }
 
 bool waitsForName(const catalog::ContainerIndex::Container& container) {
@@ -335,23 +357,32 @@ base::Task<base::Result<Healed>> Healing::makeAgain(std::string container, clust
   if (asked.problem) co_return base::Status::failed(asked.problem->message());
   asked.policy.replaces = container;
   if (followsVolume) asked.policy.node = self.text();
+  // If the registry no longer has the container's own image, the tag's is better than none.
+  std::vector<std::string> images{asked.policy.image};
+  const std::string own = watchedImageOf(parts_.records, entry->second, request.image());
+  if (!own.empty() && !asked.policy.pullAlways) images.insert(images.begin(), own);
   scheduler::Placement placement = parts_.scheduler.place(asked.policy, waiting);
   std::string why = placement.why, body = request.body();
   for (const scheduler::Candidate& each : placement.candidates) {
     std::optional<cluster::NodeId> id = cluster::NodeId::parse(each.id);
     std::optional<cluster::Node> node = id ? parts_.locator.node(*id) : std::nullopt;
     if (!node || !node->up || node->id == from.id) continue;
-    docker::CreateRequest again(body);
     std::string reason = "rescheduled after the loss of node " + from.name + "; " + each.reason;
     if (followsVolume) reason = "followed its volume from node " + from.name;
-    base::Result<std::string> made = co_await parts_.creation.createInternal(
-        asked.policy, std::move(again), waiting, *node, std::move(reason));
-    if (made.ok()) {
-      healed.successor = std::move(made.value());
-      healed.to = node->id;
-      co_return healed;
+    for (const std::string& image : images) {
+      docker::CreateRequest again(body);
+      labels::Policy policy = asked.policy;
+      if (image != policy.image) docker::useImageId(again, image);
+      policy.image = image;
+      base::Result<std::string> made = co_await parts_.creation.createInternal(
+          std::move(policy), std::move(again), waiting, *node, reason);
+      if (made.ok()) {
+        healed.successor = std::move(made.value());
+        healed.to = node->id;
+        co_return healed;
+      }
+      why = made.why();
     }
-    why = made.why();
   }
   co_return base::Status::failed(std::move(why));
 }
