@@ -75,6 +75,12 @@ std::vector<std::string> ProjectSearch::next(const Files& read) {
   return std::exchange(unread_, {});
 }
 
+std::set<std::string> ProjectSearch::buildSecrets() const {
+  std::set<std::string> keys = secretsOfBuilds_;
+  std::erase_if(keys, [this](const std::string& each) { return secretsOfTasks_.contains(each); });
+  return keys;
+}
+
 // Selects the files that Compose reads first, because they may set COMPOSE_FILE.
 void ProjectSearch::selectEnvFiles() {
   EnvFiles& selected = options_.envFiles;
@@ -273,6 +279,10 @@ void ProjectSearch::scanService(const Document& document, const base::YamlNode& 
         variables_.insert(expand(document, each));
     }
   }
+  for (const base::YamlNode& each : service["build"]["secrets"].items)
+    secretsOfBuilds_.insert(expand(document, shortOrMember(each, "source")));
+  for (const base::YamlNode& each : service["secrets"].items)
+    secretsOfTasks_.insert(expand(document, shortOrMember(each, "source")));
   for (const base::YamlNode& each : service["volumes"].items) {
     std::string source = expand(document, shortOrMember(each, "source"));
     if (each.kind == base::YamlNode::Kind::text)

@@ -53,6 +53,8 @@ class ProjectSearch {
   const std::set<std::string>& paths() const { return paths_; }
   // The variables that the files may take from the environment.
   const std::set<std::string>& variables() const { return variables_; }
+  // Returns the keys of the secrets that only builds use, in services of any profile.
+  std::set<std::string> buildSecrets() const;
   // Returns the value of a variable in the Compose files.
   std::optional<std::string_view> valueOf(const std::string& name) const {
     return valueIn(0, name);
@@ -112,6 +114,7 @@ class ProjectSearch {
   std::set<std::pair<std::string, bool>> unscannedEnvFiles_;  // with whether the format is raw
   std::set<std::tuple<std::string, std::string, size_t>> visited_;  // the members of documents
   std::set<std::string> found_, paths_, variables_, knownBinds_, warnings_;
+  std::set<std::string> secretsOfBuilds_, secretsOfTasks_;
   std::vector<std::string> documents_, binds_, unread_, tooLarge_;
   size_t bytes_ = 0, scannedBytes_ = 0;
 };

@@ -145,7 +145,7 @@ base::Task<> Planner::load(const DeployRequest& request, Draft& draft) {
   draft.commit.reset();
   // The client has built with them, and they may be its user's own.
   if (!draft.stack.git && !draft.revision.origin)
-    forgetBuildSecrets(request.stack, builds.secrets, draft.content.source);
+    forgetBuildSecrets(request.stack, builds.json, draft.content.source);
   co_await checks_.resolveImages(draft.stack, request, draft.content.specs, draft.plan);
   checks_.pinLoopbackPorts(draft.content.specs, draft.plan);
   if (draft.revision.origin && draft.stack.revisions.empty())

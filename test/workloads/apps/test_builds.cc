@@ -49,7 +49,9 @@ Test(project_builds, a_revision_keeps_no_secret_that_only_builds_use) {
   apps::Source source;
   source.composeFiles = {"compose.yaml"};
   source.files = {{"compose.yaml", R"(
-services: {web: {image: "web:$TAG", env_file: both, volumes: ["./site:/site"]}}
+services:
+  web: {image: "web:$TAG", env_file: both, volumes: ["./site:/site"], build: {secrets: [a, c, d, e, ofTask]}}
+  tool: {profiles: [tools], secrets: [ofTask], build: {secrets: [{source: b}]}}
 secrets: {a: {file: token}, b: {environment: TOKEN}, c: {environment: TAG}, d: {file: both},
           e: {file: site/key}, ofTask: {file: password}})"},
                   {"token", "1"},
@@ -60,7 +62,7 @@ secrets: {a: {file: token}, b: {environment: TOKEN}, c: {environment: TAG}, d: {
   apps::Source expected = source;
   expected.files["token"].clear();
   expected.environment.erase("TOKEN");
-  apps::forgetBuildSecrets("shop", {"a", "b", "c", "d", "e"}, source);
+  apps::forgetBuildSecrets("shop", "{}", source);
   cr_expect(source == expected);
 }
 

@@ -75,8 +75,7 @@ void mapData(Mapping& mapping, const DataNames& names, const std::string& key) {
     spec.setText("Templating.Name", driver);
   std::string content = contentOfData(mapping, data);
   data.finish();
-  if (content.empty())
-    data.refuse("it is empty; if your file is not, deploy from the project's directory");
+  if (content.empty()) data.refuse("it is empty");
   mapping.result.specs.data(names.kind)[name] = {spec.text(), std::move(content)};
 }
 

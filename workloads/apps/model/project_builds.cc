@@ -17,8 +17,8 @@ void addSecretKeys(const Json& references, std::set<std::string>& keys) {
   for (const Json& each : base::elements(references)) keys.emplace(base::text(each, "source"));
 }
 
-// A build secret must not become a secret of the stack. Returns the keys of the dropped ones.
-std::set<std::string> dropBuildSecrets(const JsonEdit& given, JsonEdit& model) {
+// A build secret must not become a secret of the stack.
+void dropBuildSecrets(const JsonEdit& given, JsonEdit& model) {
   std::set<std::string> ofBuilds, ofTasks;
   for (const auto& each : membersOf(given["services"])) {
     addSecretKeys(at(*each.second, "build.secrets"), ofBuilds);
@@ -29,7 +29,6 @@ std::set<std::string> dropBuildSecrets(const JsonEdit& given, JsonEdit& model) {
   for (const auto& [key, secret] : membersOf(given["secrets"])) {
     if (!ofBuilds.contains(key)) model.setMember("secrets", key, *secret);
   }
-  return ofBuilds;
 }
 
 }  // namespace
@@ -55,7 +54,7 @@ ProjectBuilds takeBuilds(const std::string& stack, const std::string& json, bool
         builds.services.emplace_back(ServiceBuild{key, definition.text(), image, {key}});
     byImage.emplace(build.nameInCompose(stack), builds.services.size() - 1);
   }
-  if (builds.services.empty()) return {{}, json};
+  if (builds.services.empty() && given["secrets"].IsNull()) return {{}, json};
 
   // A worker often names the image that another service builds.
   for (const auto& [key, service] : services) {
@@ -73,17 +72,18 @@ ProjectBuilds takeBuilds(const std::string& stack, const std::string& json, bool
       model.setMember("services", key, service.json());
     }
   }
-  builds.secrets = dropBuildSecrets(given, model);
+  dropBuildSecrets(given, model);
   builds.json = model.text();
   return builds;
 }
 
-void forgetBuildSecrets(const std::string& stack, const std::set<std::string>& secrets,
-                        Source& source) {
-  if (secrets.empty()) return;
+void forgetBuildSecrets(const std::string& stack, const std::string& json, Source& source) {
   docker::ProjectOptions options = optionsOf(stack, source);
   const docker::ProjectSearch all = docker::searchFiles(source.files, options);
-  options.skippedSecrets = secrets;
+  options.skippedSecrets = all.buildSecrets();
+  const JsonEdit model(json);
+  for (const auto& each : membersOf(model["secrets"])) options.skippedSecrets.erase(each.first);
+  if (options.skippedSecrets.empty()) return;
   const docker::ProjectSearch others = docker::searchFiles(source.files, std::move(options));
   for (const std::string& path : all.paths()) {
     const auto covers = [&path](const std::string& each) { return docker::isWithin(path, each); };

@@ -2,7 +2,6 @@
 
 // The services of a Compose project whose images are built. Pure.
 
-#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -26,16 +25,15 @@ struct ProjectBuilds {
   // Compose's output without these builds and the secrets that only they use. Their services have a
   // placeholder as their image.
   std::string json;
-  std::set<std::string> secrets = {};  // the keys of those secrets
 };
 
 // `json` is Compose's output. A service with both `build` and `image` counts only with `buildsAll`
 // or with `pull_policy: build`.
 ProjectBuilds takeBuilds(const std::string& stack, const std::string& json, bool buildsAll);
 
-// Empties the files, and drops the shell's variables, that only these secrets refer to.
-void forgetBuildSecrets(const std::string& stack, const std::set<std::string>& secrets,
-                        Source& source);
+// Empties the files, and drops the shell's variables, that only the secrets of builds refer to.
+// `json` is that of ProjectBuilds; its secrets stay.
+void forgetBuildSecrets(const std::string& stack, const std::string& json, Source& source);
 
 // Gives the users of a build its image, and keeps them on nodes of the image's platform.
 void useBuiltImage(const std::string& stack, const ServiceBuild& build, const BuiltImage& image,
