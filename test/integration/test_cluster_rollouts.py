@@ -499,6 +499,11 @@ def test_a_container_that_was_stopped_for_an_update_survives_a_prune_and_is_not_
     wait_until(lambda: published(one) == "1 old", 60, what=lambda: containers(one))
     assert policy() == "always"
 
+    push(one, variables["IMAGE"], "again; mkfifo /built #")
+    [successor] = wait_until(lambda: one.docker("ps", "--quiet", "--filter=name=shop.moving").split(), 60)
+    one.docker("rm", "--force", successor)
+    wait_until(lambda: published(one) == "1 old", 60, what=lambda: containers(one))
+
 
 def test_an_update_continues_after_a_restart_of_the_containers_node(cluster, compose, tmp_path):
     one = cluster[0]

@@ -27,6 +27,7 @@ constexpr base::milliseconds steadyFor(2'000);
 constexpr base::milliseconds healthyWithin(5 * 60 * 1000);
 // What waits to take a place is left alone for so long after it was seen first.
 constexpr base::milliseconds leftAfter(20'000);
+constexpr base::milliseconds removedWithin(30'000);
 
 // With the node's name, if it is the node that says why not.
 base::Status outcomeOf(const catalog::NodeReply& reply) {
@@ -507,6 +508,12 @@ base::Task<base::Status> ContainerMove::cleanUp(LeftUnit unit) {
 base::Task<base::Status> ContainerMove::remove(cluster::Node node, std::string id,
                                                std::string name) {
   catalog::NodeReply reply = co_await parts_.nodeClient.remove(node, id);
+  // A client is removing it too. Once it is gone, nothing shows that a move is to be undone.
+  for (const base::Time end = parts_.loop.now() + removedWithin;
+       reply.status == 409 && parts_.loop.now() < end;) {
+    co_await base::sleepFor(parts_.loop, pollEvery);
+    reply = co_await parts_.nodeClient.remove(node, id);
+  }
   if (reply.done) parts_.names.removed(node.id, id, {name});
   co_return outcomeOf(reply);
 }
