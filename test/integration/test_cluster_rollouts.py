@@ -51,7 +51,11 @@ def compose(cluster, tmp_path):
 
 
 def containers(node):
-    return node.docker("ps", "--all", "--format={{.Names}}", "--filter=label=com.docker.compose.project=shop").split()
+    """Returns those that Compose sees, and the successors that the image watch has created."""
+    def listed(condition):
+        return node.docker("ps", "--all", "--format={{.Names}}", f"--filter={condition}").split()
+
+    return sorted({*listed("name=shop.moving"), *listed("label=com.docker.compose.project=shop")})
 
 
 def published(node):
