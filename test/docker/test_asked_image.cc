@@ -27,7 +27,8 @@ Test(asked_image, a_body_with_an_id_keeps_what_was_asked_in_a_label) {
     cr_expect_eq(withImageId(body, "sha256:i"),
                  R"({"Image":"sha256:i","Labels":{"io.drover.image":"web@sha256:d"}})");
   }
-  const std::string pinned = R"({"Image":"w@sha256:d","Labels":{"io.drover.image":"w:1"}})";
+  const std::string pinned =
+      R"({"Image":"w@sha256:)" + std::string(64, 'd') + R"(","Labels":{"io.drover.image":"w:1"}})";
   cr_expect_eq(withImageId(pinned, "sha256:i"),
                R"({"Image":"sha256:i","Labels":{"io.drover.image":"w:1"}})");
   cr_expect_eq(withAskedImage(pinned), R"({"Image":"w:1","Labels":{}})");
