@@ -23,7 +23,8 @@ int enablePreviews(Context& context) {
   for (const std::string& each : context.values("set"))
     rules.variables.insert_or_assign(splitPair(each).first, splitPair(each).second);
   context.client.call({"POST", previewsPath(context) + "/enable", base::encodeRequest(rules)});
-  context.err << "Whoever can push a matching branch can now run containers in this environment.\n";
+  context.err
+      << "Any user who can push a matching branch can now run containers in this environment.\n";
   context.out << context.operands[0] << "\n";
   return exitSuccess;
 }
