@@ -155,10 +155,6 @@ base::Task<> GitSync::syncNewCommit(std::string name) {
     if (stack.git->hasErrorOfCommit()) co_return;
   } catch (const base::ApiError& failure) {
     if (failure.status() == buildCanceledStatus) co_return;
-    if (const Stack* now = stacks_.find(name); now && now->hasWatchRevisionAfter(stack.version())) {
-      syncing_[name] = true;
-      co_return;
-    }
     error = failure.what();
     // A failure of the server or of the cluster is not the commit's, which is tried again.
     if (failure.status() < 500 && request.git->commit != commit) {
@@ -172,8 +168,9 @@ base::Task<> GitSync::syncNewCommit(std::string name) {
 base::Task<> GitSync::recordResult(Stack stack, std::string commit, std::string error) {
   bool isNews = false;
   const std::function<bool(Stack&)> change = [&](Stack& now) {
-    if (now.version() != stack.version() || !now.git || now.git->commit != stack.git->commit)
+    if (now.version() != stack.version() && !now.hasOnlyWatchRevisionsAfter(stack.version()))
       return false;
+    if (!now.git || now.git->commit != stack.git->commit) return false;
     // The text of a server's failure may differ each time.
     isNews = now.git->commit != commit || now.git->error.empty() != error.empty();
     now.git->commit = commit;

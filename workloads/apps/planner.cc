@@ -298,17 +298,28 @@ base::Task<api::Plan> Planner::deploy(DeployRequest request) {
         "only admins can deploy stacks through this node, because without Landlock "
         "in its kernel Compose can read the host's files; use \"docker stack "
         "deploy\" instead");
-  // A later revision than the one that is checked here fails the check of the version.
-  Draft draft = begin(request);
-  if (request.isRestricted) co_await access_.requireUnprotected(request.stack);
-  try {
-    co_await load(request, draft);
-    co_await plan(request, draft);
-    if (!request.isDryRun) co_await store(request, draft);
-  } catch (const base::ApiError& error) {
-    throw base::ApiError(error.status(), draft.redaction.apply(error.what()));
+  // The image watch changes no file, so its revisions are no reason to review the plan again.
+  const auto isOvertaken = [&](uint64_t version) {
+    const Stack* stack = stacks_.find(request.stack);
+    return stack && stack->hasOnlyWatchRevisionsAfter(version);
+  };
+  for (;;) {
+    if (request.version && isOvertaken(*request.version))
+      request.version = stacks_.get(request.stack).version();
+    // A later revision than the one that is checked here fails the check of the version.
+    Draft draft = begin(request);
+    if (request.isRestricted) co_await access_.requireUnprotected(request.stack);
+    try {
+      co_await load(request, draft);
+      co_await plan(request, draft);
+      if (!request.isDryRun) co_await store(request, draft);
+      co_return shownPlan(draft.plan, draft.redaction);
+    } catch (const base::ApiError& error) {
+      // The first attempt has removed the temporary tags of the images that a client has built.
+      if (error.status() != 409 || !request.builtImages.empty() || !isOvertaken(draft.plan.version))
+        throw base::ApiError(error.status(), draft.redaction.apply(error.what()));
+    }
   }
-  co_return shownPlan(draft.plan, draft.redaction);
 }
 
 base::Task<api::Plan> Planner::rollBack(DeployRequest request, std::optional<uint64_t> to) {
@@ -379,7 +390,7 @@ base::Task<bool> Planner::updateImage(std::string name, std::string image) {
   if ((current.state != Revision::State::deployed && !hasOwnFailure) || isStopped(service->spec))
     throw base::ApiError(
         503, "stack " + stack->name + " is stopped, or its last deploy has not succeeded");
-  // The deploy that waits for the build would find the stack changed.
+  // The deploy that waits for the build would have to begin again.
   if (builds_.isRunning(stack->name))
     throw base::ApiError(503, "stack " + stack->name + " is being built");
   Draft draft = begin(request);

@@ -178,7 +178,6 @@ DeployRequest Previews::requestFor(const PreviewSet& set, const Preview& preview
 
 base::Task<> Previews::deploy(std::string id, PreviewSet set, Preview preview) {
   const std::string stack = set.stackOf(preview.ref);
-  const uint64_t version = stacks_.copyOf(stack).version();
   base::Status result;
   try {
     if (!isOwnStack(set, preview)) throw base::ApiError(409, "another stack has the name " + stack);
@@ -187,8 +186,6 @@ base::Task<> Previews::deploy(std::string id, PreviewSet set, Preview preview) {
     preview.warnings = plan.warnings;
     preview.warnings.resize(std::min(plan.warnings.size(), maxPreviewWarnings));
   } catch (const base::ApiError& error) {
-    // The preview still waits, and is deployed on top of that revision.
-    if (stacks_.copyOf(stack).hasWatchRevisionAfter(version)) co_return;
     result = {error.status(), error.what()};
   }
   bool isNews = false;

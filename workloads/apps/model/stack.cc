@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <utility>
 
 #include "base/api_error.h"
 #include "base/base64.h"
@@ -131,8 +132,12 @@ void Stack::add(Revision revision) {
   if (revisions.size() > maxRevisions) revisions.erase(revisions.begin() + indexToDrop(*this));
 }
 
-bool Stack::hasWatchRevisionAfter(uint64_t number) const {
-  return version() > number && current().author == imageWatchAuthor;
+bool Stack::hasOnlyWatchRevisionsAfter(uint64_t number) const {
+  const auto isLaterOfWatch = [number](const Revision& each) {
+    return each.number > number && each.author == imageWatchAuthor;
+  };
+  return version() > number &&
+         std::cmp_equal(std::ranges::count_if(revisions, isLaterOfWatch), version() - number);
 }
 
 std::string Stack::authFor(std::string_view image) const {

@@ -116,8 +116,8 @@ struct Stack {
   const Revision* find(uint64_t number) const;
   // Returns the last revision before the current one that was deployed, or nullptr.
   const Revision* lastGood() const;
-  // Returns whether the image watch has made the current revision, and it is later than `number`.
-  bool hasWatchRevisionAfter(uint64_t number) const;
+  // Returns whether there are revisions after `number`, and the image watch has made all of them.
+  bool hasOnlyWatchRevisionsAfter(uint64_t number) const;
   // Numbers and appends a revision. The oldest is dropped, unless it is the last good one. A
   // revision of the image watch also spares those that tell the watch which images to leave out.
   void add(Revision revision);
