@@ -74,6 +74,9 @@ void GitSync::poll() {
 }
 
 void GitSync::startSync(const std::string& stack) {
+  // The caller can then repeat its request, or send it to another node.
+  if (!site_.context.leadership.hasQuorum())
+    throw base::ApiError(503, "cannot sync stack " + stack + ": no quorum");
   requested_.insert(stack);
   lookForCommit(stack);
   tasks_.spawn(previews_.refresh(stack));

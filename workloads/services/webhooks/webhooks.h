@@ -27,7 +27,7 @@ class GitStacks {
   // Throws unless the stack is deployed from Git.
   virtual void requireLink(const std::string& stack) const = 0;
   virtual base::Task<> requireUnprotected(std::string stack) const = 0;
-  // Starts a sync, and returns before it ends.
+  // Starts a sync, and returns before it ends. Throws if this node has no quorum.
   virtual void startSync(const std::string& stack) = 0;
 };
 
