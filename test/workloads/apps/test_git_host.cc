@@ -18,6 +18,17 @@ Test(git_host, is_found_in_each_form_of_url) {
   }
 }
 
+Test(git_host, a_url_can_name_any_branch_that_git_allows) {
+  api::GitLocation given;
+  for (const char* each : {"main", "#SIG-38", "feature/größe", "a+b@c"}) {
+    given.url = std::string("https://git.example/a#") + each + ":web";
+    const apps::GitRemote remote = apps::readGitRemote(given);
+    cr_expect(remote.ref == each && remote.text() == given.url, "%s", each);
+  }
+  for (const char* each : {"--upload-pack=x", "a b", "a*", "a^{}", "a\nb", "a\\b"})
+    cr_expect_not(apps::isRefName(each), "%s", each);
+}
+
 Test(git_host, addresses_of_the_host_itself_are_recognized) {
   for (const char* each : {"127.0.0.1", "127.9.9.9", "0.0.0.0", "169.254.1.1", "::1",
                            "::", "::ffff:127.0.0.1", "fe80::1", "fe80::1%eth0", "name"})

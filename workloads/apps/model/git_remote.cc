@@ -12,6 +12,11 @@ std::string GitRemote::text() const {
   return url + (place.empty() ? "" : "#" + place);
 }
 
+bool isRefName(std::string_view text) {
+  static const RE2 name(R"([^\x00-\x20\x7f~^:?*\[\\-][^\x00-\x20\x7f~^:?*\[\\]*)");
+  return RE2::FullMatch(text, name);
+}
+
 GitRemote readGitRemote(const api::GitLocation& given) {
   constexpr size_t maxWord = 1024, maxKeys = size_t{64} * 1024;
   auto read = [](const std::string& text, const char* name, size_t limit) {
@@ -37,7 +42,7 @@ GitRemote readGitRemote(const api::GitLocation& given) {
     throw base::ApiError(400,
                          "the Git URL must be https://HOST/PATH, ssh://USER@HOST/PATH or "
                          "USER@HOST:PATH");
-  if (!RE2::FullMatch(remote.ref, R"((\w[\w./+@-]*)?)"))
+  if (!remote.ref.empty() && !isRefName(remote.ref))
     throw base::ApiError(400, "the Git ref must be the name of a branch or tag, or a commit ID");
   const std::optional<std::string> directory = docker::resolvePath("", "./" + remote.directory);
   if (!directory) throw base::ApiError(400, "the directory must be within the repository");

@@ -3,6 +3,7 @@
 // A place in a Git repository, and what is needed to read it. Pure.
 
 #include <string>
+#include <string_view>
 
 #include "base/json.h"
 #include "clients/api/catalogs.h"
@@ -26,6 +27,8 @@ struct GitRemote {
   std::string text() const;
 };
 
+// Returns whether `text` has only characters that git-check-ref-format(1) allows, and is no option.
+bool isRefName(std::string_view text);
 // Reads the members URL, Ref, Dir, Secret, CA and HostKey. URL may end in #REF:DIR. Throws
 // base::ApiError with status 400.
 GitRemote readGitRemote(const api::GitLocation& given);

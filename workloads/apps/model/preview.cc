@@ -11,6 +11,7 @@
 #include "base/text.h"
 #include "base/utf8.h"
 #include "docker/env_file.h"
+#include "workloads/apps/model/git_remote.h"
 
 namespace apps {
 namespace {
@@ -112,8 +113,7 @@ std::string previewOptions(const PreviewSet& set) {
 std::string checkedPreviewRef(std::string ref) {
   constexpr std::string_view branches = "refs/heads/";
   if (ref.starts_with(branches)) ref.erase(0, branches.size());
-  if (ref.size() > maxPreviewRef ||
-      !RE2::FullMatch(ref, R"([^\x00-\x20\x7f~^:?*\[\\-][^\x00-\x20\x7f~^:?*\[\\]*)"))
+  if (ref.size() > maxPreviewRef || !isRefName(ref))
     throw base::ApiError(400, "Ref must be the name of a branch, or a ref that starts with refs/");
   return ref;
 }
