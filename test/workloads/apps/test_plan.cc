@@ -100,6 +100,8 @@ Test(stack, revisions_of_the_image_watch_do_not_displace_a_rollback_or_a_failure
   add(imageWatchAuthor, Revision::State::deployed);
   add("user", Revision::State::deployed, 1);
   add(imageWatchAuthor, Revision::State::failed);
+  cr_expect(stack.hasOnlyWatchRevisionsAfter(3));
+  cr_expect_not(stack.hasOnlyWatchRevisionsAfter(1) || stack.hasOnlyWatchRevisionsAfter(4));
   for (int i = 0; i < 30; i++) add(imageWatchAuthor, Revision::State::deployed);
   cr_expect_eq(stack.revisions.size(), maxRevisions);
   cr_expect(!stack.find(1) && stack.find(2) && stack.find(3) && stack.find(4) && stack.find(28));
