@@ -35,6 +35,7 @@
 #include "cluster/records.h"
 #include "docker/create_request.h"
 #include "workloads/orchestrator/create/container_create.h"
+#include "workloads/orchestrator/move/condition.h"
 #include "workloads/orchestrator/move/successors.h"
 #include "workloads/orchestrator/move/units.h"
 #include "workloads/orchestrator/names/container_rename.h"
@@ -42,9 +43,6 @@
 #include "workloads/scheduler/scheduler.h"
 
 namespace orchestrator {
-
-// Whether a container with this inspection runs and, with a healthcheck, is healthy.
-bool isHealthy(std::string_view inspection);
 
 // What a container asks for, and only one can have.
 struct FixedAddress {
