@@ -87,6 +87,18 @@ struct Parts : Foundation {
     return all;
   }
 
+  // The leader watches the images, so only it knows of a check that fails.
+  diagnosis::Findings nodeFindings() const {
+    diagnosis::Findings all;
+    for (const auto& warnings : {services.imageWatch.warnings(), rollouts.updates.warnings()}) {
+      for (const std::string& each : warnings)
+        all.push_back(diagnosis::warning(
+            "image-watch", each,
+            "correct that cause; a private registry needs \"docker drover registry add\""));
+    }
+    return all;
+  }
+
   const Options options;
   catalog::Context context;
   catalog::RejoinedHosts rejoinedHosts{context, context.records};
@@ -132,7 +144,8 @@ struct Parts : Foundation {
                               options.agent,
                               options.kernel,
                               options.shownSettings,
-                              [this] { return moduleFindings(); }};
+                              [this] { return moduleFindings(); },
+                              [this] { return nodeFindings(); }};
   ApiModule handlers{*this,
                      context,
                      auth,

@@ -111,6 +111,7 @@ base::Task<std::string> Doctor::nodeReport() {
   co_await checking.wait();
   if (parts_.nodes.clustered()) append(found, checkDataPlane());
   append(found, std::move(paths));
+  append(found, parts_.nodeFindings());
   base::JsonWriter json;
   json.object().raw("Checks", base::encodeJson(shownFindings(found)));
   json.members("Settings", parts_.settings);

@@ -36,6 +36,7 @@ class Doctor {
     overlay::Kernel kernel;
     Settings settings;
     std::function<Findings()> moduleFindings;  // of storage, pools and zones
+    std::function<Findings()> nodeFindings;    // those that only this node knows of
   };
   explicit Doctor(Parts parts) : parts_(std::move(parts)) {}
 

@@ -11,11 +11,11 @@ struct Module {
   Module(catalog::Context& c, overlay::Module& overlay, const ingress::Module& ingress,
          const services::Module& services, const cluster::AgentOptions& node,
          const overlay::Kernel& kernel, const Settings& settings,
-         std::function<Findings()> moduleFindings)
+         std::function<Findings()> moduleFindings, std::function<Findings()> nodeFindings)
       : traffic(c, overlay),
         doctor({c.loop, c.engine, c.agent, c.nodes, overlay.networks, overlay.dataPath,
                 ingress.balancer, ingress.ports, services.directory, services.volumeHomes, traffic,
-                node, kernel, settings, std::move(moduleFindings)}) {
+                node, kernel, settings, std::move(moduleFindings), std::move(nodeFindings)}) {
     c.routes.add(
         {.method = "GET",
          .pattern = "/drover/doctor?node",

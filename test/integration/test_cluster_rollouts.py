@@ -509,6 +509,21 @@ def test_a_container_that_was_stopped_for_an_update_survives_a_prune_and_is_not_
     wait_until(lambda: published(one) == "1 old", 60, what=lambda: containers(one))
 
 
+def test_doctor_warns_until_the_watch_can_read_its_registry(cluster, compose, tmp_path):
+    one = cluster[0]
+    variables = {"VERSION": "1", "IMAGE": f"{one.host.address}:5000/unread:1"}
+    one.docker("tag", "busybox", variables["IMAGE"])
+    write(tmp_path, {"compose.yaml": SHOP + "      io.drover.image.watch: 1s\n      io.drover.image.action: notify\n"})
+    assert compose(one, "up", "--wait", **variables).returncode == 0
+
+    def warns(node):
+        return f"cannot check for a new image {variables['IMAGE']}" in node.api.get("/drover/doctor").body.decode()
+
+    wait_until(lambda: all(warns(each) for each in cluster), 60)
+    push(one, variables["IMAGE"], "published")
+    wait_until(lambda: not warns(one), 120)
+
+
 def test_an_update_continues_after_a_restart_of_the_containers_node(cluster, compose, tmp_path):
     one = cluster[0]
     leader = one.docker("node", "ls", "--format={{.ManagerStatus}} {{.Hostname}}").partition("Leader ")[2].split()[0]

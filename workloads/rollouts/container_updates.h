@@ -19,6 +19,8 @@ class ContainerUpdates {
                    orchestrator::Module& orchestrator, services::ImageUpdate& images,
                    Rollouts& rollouts, Notify notify);
 
+  std::vector<std::string> warnings() const { return poller_.warnings(); }
+
  private:
   using Watcher = services::ImagePoller::Watcher;
   std::vector<Watcher> watchers();

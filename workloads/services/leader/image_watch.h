@@ -28,6 +28,7 @@ class ImageWatch {
   // belongs to no stack with revisions.
   using DeployInStack = std::function<base::Task<bool>(std::string service, std::string image)>;
   void setStacks(DeployInStack deploy) { deployInStack_ = std::move(deploy); }
+  std::vector<std::string> warnings() const { return poller_.warnings(); }
 
  private:
   std::vector<ImagePoller::Watcher> watchers();

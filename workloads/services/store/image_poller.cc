@@ -64,14 +64,17 @@ base::Task<> ImagePoller::check(Key key, Group group) {
   const TagLookup lookup = co_await parts_.images.lookUp(group.image, key.second);
   record(key, group, lookup);
   if (lookup.digest.empty()) group.idle.clear();
+  std::string updateFault;
   for (const Watcher& each : group.idle) {
     try {
       co_await parts_.apply(each, lookup.digest);
     } catch (const std::exception& error) {
+      updateFault = error.what();
       parts_.log.warn("failed to update to a new image",
-                      {{"image", key.first}, {"id", each.id}, {"reason", error.what()}});
+                      {{"image", key.first}, {"id", each.id}, {"reason", updateFault}});
     }
   }
+  checksByImage_[key].updateFault = std::move(updateFault);
   checksByImage_[key].isRunning = false;
   controller_.wake();
 }
@@ -81,11 +84,24 @@ void ImagePoller::record(const Key& key, const Group& group, const TagLookup& lo
   if (!lookup.fault.empty() && lookup.fault != state.fault)
     parts_.log.warn("cannot watch the image of a service",
                     {{"image", key.first}, {"reason", lookup.fault}});
-  state = {parts_.loop.now(), true, lookup.digest.empty() ? state.failures + 1 : 0, lookup.fault};
+  state.last = parts_.loop.now();
+  state.failures = lookup.digest.empty() ? state.failures + 1 : 0;
+  state.fault = lookup.fault;
   if (!lookup.isRateLimited && !lookup.retryAfter) return;
   base::milliseconds pause = checkInterval(group.interval, state.failures);
   if (lookup.retryAfter) pause = *lookup.retryAfter;
   pausedUntil_[group.image.domain] = state.last + pause;
+}
+
+std::vector<std::string> ImagePoller::warnings() const {
+  std::vector<std::string> all;
+  for (const auto& [key, state] : checksByImage_) {
+    if (!state.fault.empty())
+      all.push_back("cannot check for a new image " + key.first + ": " + state.fault);
+    if (!state.updateFault.empty())
+      all.push_back("the new image " + key.first + " is not installed: " + state.updateFault);
+  }
+  return all;
 }
 
 }  // namespace services

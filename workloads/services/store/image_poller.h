@@ -37,6 +37,8 @@ class ImagePoller {
 
   // The watchers may have changed.
   void wake() { controller_.wake(); }
+  // Returns a sentence for each image whose last check or update has failed on this node.
+  std::vector<std::string> warnings() const;
 
  private:
   using Key = std::pair<std::string, std::string>;  // image name and credentials
@@ -48,8 +50,9 @@ class ImagePoller {
   struct Check {
     base::Time last;  // when it ended, or when the image was first watched
     bool isRunning = false;
-    int failures = 0;        // in a row
-    std::string fault = {};  // the last one that was logged
+    int failures = 0;              // in a row
+    std::string fault = {};        // the last one that was logged
+    std::string updateFault = {};  // why the last result could not be applied
   };
   std::map<Key, Group> groups() const;
   void reconcile();
