@@ -105,6 +105,8 @@ base::Task<> ContainerCalls::remove(Exchange& exchange, RouteMatch match) {
       co_await parts_.objects.owner(exchange, match, catalog::Kind::container);
   if (!owner.node) co_return;
   guardContainer(exchange, match, owner.inspection, parts_.index, parts_.nodes);
+  const bool wasReplaced = co_await parts_.rollouts.endUpdate(match, *owner.node);
+  if (wasReplaced) co_return co_await remove(exchange, match);
   const bool isServed = co_await parts_.rollouts.serve(exchange, match, *owner.node);
   if (isServed) co_return;
   if (parts_.globals.concerns(match)) {

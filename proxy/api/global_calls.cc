@@ -50,6 +50,8 @@ base::Task<> GlobalCalls::change(Exchange& exchange, RouteMatch match) {
   if (!owner.node) co_return;
   guardContainer(exchange, match, owner.inspection, parts_.index, parts_.nodes);
   guardStackVolumes(parts_, match);
+  const bool wasReplaced = co_await parts_.rollouts.endUpdate(match, *owner.node);
+  if (wasReplaced) co_return co_await change(exchange, match);
   const bool isServed = co_await parts_.rollouts.serve(exchange, match, *owner.node);
   if (isServed) co_return;
   if (concerns(match)) {

@@ -7,18 +7,37 @@
 #include "proxy/http/respond.h"
 
 namespace proxy {
+namespace {
+
+constexpr base::milliseconds takeoverWithin(5 * 60'000), checkTakeoverEvery(100);
+
+}  // namespace
+
+// The watch's successor would otherwise outlive a stop, or write to the volumes beside a start.
+base::Task<bool> RolloutCalls::endUpdate(RouteMatch match, cluster::Node node) {
+  const std::string_view action = match.route().action;
+  const catalog::ContainerIndex::Entry* entry = parts_.index.find(match.object).entry;
+  if (!entry || !catalog::findLabel(entry->second.labels, labels::imageWatchLabel) ||
+      !labels::isComposeReplica(catalog::labelMapOf(entry->second)) ||
+      (action != "container.remove" && action != "container.start" && action != "container.stop" &&
+       action != "container.restart"))
+    co_return false;
+  const std::string id = entry->first;
+  const base::Status canceled =
+      co_await base::statusOf(parts_.rollouts.cancelUpdate(std::move(node), id));
+  for (const base::Time end = parts_.loop.now() + takeoverWithin;
+       canceled.code() == 409 && parts_.loop.now() < end;) {
+    if (!parts_.index.find(id).entry && parts_.successors.find(id)) co_return true;
+    co_await base::sleepFor(parts_.loop, checkTakeoverEvery);
+  }
+  canceled.throwIfFailed();
+  co_return false;
+}
 
 base::Task<bool> RolloutCalls::serve(Exchange& exchange, RouteMatch match, cluster::Node node) {
   const std::string_view action = match.route().action;
   const bool removes = action == "container.remove", starts = action == "container.start";
   const catalog::ContainerIndex::Entry* entry = parts_.index.find(match.object).entry;
-  // The watch's successor would otherwise outlive a stop, or write to the volumes beside a start.
-  if (entry && catalog::findLabel(entry->second.labels, labels::imageWatchLabel) &&
-      labels::isComposeReplica(catalog::labelMapOf(entry->second)) &&
-      (removes || starts || action == "container.stop" || action == "container.restart")) {
-    co_await parts_.rollouts.cancelUpdate(node, entry->first);
-    entry = parts_.index.find(match.object).entry;
-  }
   if ((!removes && !starts && action != "container.stop") || !isFromCompose(exchange.request()) ||
       !exchange.reader.bodyDone() || !entry || !parts_.rollouts.concerns(*entry))
     co_return false;

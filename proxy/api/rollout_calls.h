@@ -14,10 +14,14 @@ class RolloutCalls {
   // All must outlive it.
   struct Parts : ApiContext {
     orchestrator::NameClaims& names;
+    const orchestrator::Successors& successors;
     rollouts::Rollouts& rollouts;
   };
   explicit RolloutCalls(Parts parts) : parts_(parts) {}
 
+  // Cancels the watch's update of the container on `node`, or waits for it if it is too late for
+  // that. Returns true in that case, and the caller has to look for the container again.
+  base::Task<bool> endUpdate(RouteMatch match, cluster::Node node);
   // `node` has the container. Returns false if the caller has to serve the request.
   base::Task<bool> serve(Exchange& exchange, RouteMatch match, cluster::Node node);
   // For a request that copies files into a container.

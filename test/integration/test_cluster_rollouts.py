@@ -484,6 +484,23 @@ def test_a_command_during_an_update_cancels_it(cluster, compose, tmp_path, order
     assert logged("failed to update a container") == failures
 
 
+@pytest.mark.parametrize("command, serves", [("up --wait", "2 new"), ("down", "")])
+def test_a_command_waits_for_an_update_that_is_taking_over(cluster, compose, tmp_path, command, serves):
+    one, two, _ = cluster
+    image = f"{one.host.address}:5000/waited:{command.split()[0]}"
+    push(one, image, "old")
+    # The old container notes its stop, and stays until the engine kills it.
+    lingering = SHOP.replace("exec ${SERVER:-httpd} -f -h /w", 'trap "touch /stopping" TERM; httpd -h /w; '
+                             "while true; do sleep 0.2; done")
+    more = f"      io.drover.image.watch: 1s\n      io.drover.node: {two.name}\n    stop_grace_period: 8s\n"
+    write(tmp_path, {"compose.yaml": lingering + more})
+    assert compose(one, "up", "--wait", VERSION="1", IMAGE=image).returncode == 0
+    push(one, image, "new")
+    wait_until(lambda: two.direct.cli("exec", "shop", "ls", "/stopping").returncode == 0, 60)
+    assert compose(one, *command.split(), VERSION="2", IMAGE=image).returncode == 0
+    assert published(one) == serves and containers(one) == (["shop"] if serves else [])
+
+
 def test_a_container_that_was_stopped_for_an_update_survives_a_prune_and_is_not_revived(cluster, compose, tmp_path):
     one, two, _ = cluster
     variables = {"VERSION": "1", "IMAGE": f"{one.host.address}:5000/pruned:1", "RETRIES": "1000"}
