@@ -397,7 +397,9 @@ void CreateRequest::joinPorts() {
   eachBinding([&](Node, Node binding) {
     const int64_t port = wholeNumber(document_.textOf(binding, "HostPort")).value_or(0);
     if (port <= 0 || port > UINT16_MAX) return;
-    document_.put(binding, "HostIp", jsonString(joinedPortAddress(static_cast<uint16_t>(port))));
+    const bool excludesIpv6 = document_.textOf(binding, "HostIp") == "0.0.0.0";
+    document_.put(binding, "HostIp",
+                  jsonString(joinedPortAddress(static_cast<uint16_t>(port), excludesIpv6)));
     document_.put(binding, "HostPort", "\"\"");
   });
 }

@@ -5,7 +5,8 @@
 namespace docker {
 namespace {
 
-constexpr std::string_view joinedPrefix = "127.66.";
+constexpr std::string_view joinedPrefix = "127.66.", ipv4OnlyPrefix = "127.67.",
+                           commonPrefix = "127.6";
 
 // Returns the end of the digits that start at `from`.
 size_t endOfDigits(std::string_view json, size_t from) {
@@ -14,13 +15,18 @@ size_t endOfDigits(std::string_view json, size_t from) {
 
 }  // namespace
 
-std::string joinedPortAddress(uint16_t port) {
-  return std::string(joinedPrefix) + std::to_string(port >> 8) + "." + std::to_string(port & 0xff);
+bool isJoinedWithoutIpv6(std::string_view address) {
+  return address.starts_with(ipv4OnlyPrefix);
+}
+
+std::string joinedPortAddress(uint16_t port, bool excludesIpv6) {
+  return std::string(excludesIpv6 ? ipv4OnlyPrefix : joinedPrefix) + std::to_string(port >> 8) +
+         "." + std::to_string(port & 0xff);
 }
 
 std::optional<uint16_t> joinedPortOf(std::string_view address) {
   in_addr parsed{};
-  if (!address.starts_with(joinedPrefix) ||
+  if ((!address.starts_with(joinedPrefix) && !isJoinedWithoutIpv6(address)) ||
       ::inet_pton(AF_INET, std::string(address).c_str(), &parsed) != 1)
     return std::nullopt;
   return static_cast<uint16_t>(ntohl(parsed.s_addr));
@@ -34,7 +40,7 @@ std::string withGivenPorts(std::string json) {
   const std::string_view text = json;
   std::string shown;
   size_t copied = 0;
-  for (size_t at = text.find(joinedPrefix); at != text.npos; at = text.find(joinedPrefix, at + 1)) {
+  for (size_t at = text.find(commonPrefix); at != text.npos; at = text.find(commonPrefix, at + 1)) {
     const size_t end = std::min(text.find('"', at), text.size());
     const std::optional<uint16_t> port =
         joinedPortOf(text.substr(at, std::min(end - at, sizeof "127.66.255.255")));
@@ -47,8 +53,9 @@ std::string withGivenPorts(std::string json) {
       if (text.substr(next).starts_with(publicPort)) number = next + publicPort.size();
     }
     if (!port || number == 0) continue;
-    const bool isBound = endOfDigits(text, number) > number;
-    shown.append(text, copied, at - copied).append(isBound ? "0.0.0.0" : "");
+    const bool hasAddress =
+        endOfDigits(text, number) > number || isJoinedWithoutIpv6(text.substr(at));
+    shown.append(text, copied, at - copied).append(hasAddress ? "0.0.0.0" : "");
     shown.append(text, end, number - end).append(std::to_string(*port));
     copied = endOfDigits(text, number);
   }

@@ -4,7 +4,8 @@
 //
 // The engine publishes each on a port of its choice at 127.66.H.L, where H and L are the bytes of
 // the port that the client asked for. Every node can thus read that port from the container's
-// record, and the routing mesh serves it. Clients see what they asked for. Pure.
+// record, and the routing mesh serves it. 127.67.H.L says that the client has named the address
+// 0.0.0.0, which excludes IPv6. Clients see what they asked for. Pure.
 
 #include <cstdint>
 #include <optional>
@@ -13,7 +14,8 @@
 
 namespace docker {
 
-std::string joinedPortAddress(uint16_t port);
+std::string joinedPortAddress(uint16_t port, bool excludesIpv6 = false);
+bool isJoinedWithoutIpv6(std::string_view address);
 // Returns nothing for any other address.
 std::optional<uint16_t> joinedPortOf(std::string_view address);
 

@@ -86,7 +86,8 @@ std::map<Port, uint16_t> joinedPorts(const catalog::ContainerFacts& facts) {
   for (const catalog::HostPort& each : facts.ports) {
     const std::optional<uint16_t> number = docker::joinedPortOf(each.ip);
     if (!number || (each.protocol != "tcp" && each.protocol != "udp")) continue;
-    for (const int bits : {32, 128}) joined[{bits, each.protocol, *number}] = each.inner;
+    joined[{32, each.protocol, *number}] = each.inner;
+    if (!docker::isJoinedWithoutIpv6(each.ip)) joined[{128, each.protocol, *number}] = each.inner;
   }
   return joined;
 }

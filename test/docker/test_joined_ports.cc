@@ -19,6 +19,16 @@ Test(joined_ports, clients_see_the_ports_that_they_gave) {
                R"({"IP":"0.0.0.0","PrivatePort":5,"PublicPort":53,"Type":"udp"})");
 }
 
+Test(joined_ports, the_address_that_excludes_ipv6_is_kept) {
+  const std::string given =
+      R"({"HostConfig":{"PortBindings":{"80/tcp":[{"HostIp":"0.0.0.0","HostPort":"8080"}]}}})";
+  docker::CreateRequest request(given);
+  request.joinPorts();
+  const std::string address = request.portBindings().at(0).hostIp;
+  cr_expect(docker::isJoinedWithoutIpv6(address) && docker::joinedPortOf(address) == 8080);
+  cr_expect_eq(docker::withGivenPorts(request.body()), given);
+}
+
 Test(joined_ports, other_text_stays_as_it_is) {
   for (const char* text :
        {R"(["A=127.66.0.80"])", R"({"IP":"127.66.0.80"})", "127.66.",

@@ -175,7 +175,7 @@ base::Status malformed(const CreateOrder& order) {
   };
   if (std::ranges::any_of(order.asked.policy.ports, isReserved))
     refusal = {
-        400, "ports cannot be published on 127.66.0.0/16, which is reserved for drover's own use"};
+        400, "ports cannot be published on 127.66.0.0/15, which is reserved for drover's own use"};
   return refusal;
 }
 
