@@ -12,6 +12,7 @@
 #include "base/acceptor.h"
 #include "base/stream.h"
 #include "base/tunnel.h"
+#include "docker/joined_ports.h"
 
 namespace ingress {
 namespace {
@@ -26,6 +27,10 @@ constexpr int originalDestination = 80;
 uint16_t askedPort(int client) {
   sockaddr_in6 asked{};
   socklen_t size = sizeof asked;
+  // A connection that tproxy has delivered still has its port.
+  if (::getsockname(client, reinterpret_cast<sockaddr*>(&asked), &size) == 0 &&
+      ntohs(asked.sin6_port) != loopbackRelayPort)
+    return ntohs(asked.sin6_port);
   bool isKnown = ::getsockopt(client, IPPROTO_IPV6, originalDestination, &asked, &size) == 0;
   return isKnown ? ntohs(asked.sin6_port) : 0;
 }
@@ -43,7 +48,11 @@ void LoopbackRelay::follow(catalog::RecordFeed& feed) {
 
 void LoopbackRelay::start() {
   try {
-    tasks_.spawn(listen(base::listenTcp("::1", loopbackRelayPort)));
+    base::Fd listener = base::listenTcp("::1", loopbackRelayPort);
+    const int on = 1;
+    if (::setsockopt(listener.get(), IPPROTO_IPV6, IPV6_TRANSPARENT, &on, sizeof on) != 0)
+      log_.warn("cannot relay IPv6 clients to containers that have only an IPv4 address");
+    tasks_.spawn(listen(std::move(listener)));
   } catch (const std::exception& failed) {
     log_.debug("failed to publish routing mesh ports on [::1]", {{"reason", failed.what()}});
   }
@@ -70,8 +79,10 @@ base::Task<> LoopbackRelay::pass(base::Fd accepted) {
   uint16_t port = askedPort(accepted.get());
   if (port == 0) co_return;
   base::Stream client(loop_, std::move(accepted));
+  // The rules serve every loopback address. This one leads to no program that listens on 127.0.0.1.
+  const std::string address = docker::joinedPortAddress(port);
   std::unique_ptr<base::Stream> server =
-      co_await base::Stream::connectTcp(loop_, "127.0.0.1", port, connectTimeout);
+      co_await base::Stream::connectTcp(loop_, address, port, connectTimeout);
   co_await base::tunnel(client, *server);
 }
 

@@ -2,8 +2,11 @@
 
 // [::1], at which processes of this host ask for ports of others: `localhost` means that first. The
 // kernel passes on nothing that comes from there, so the rules have these connections come to us
-// (port_rules.h), and we ask 127.0.0.1 for the same port. While droverd is away nobody answers
+// (port_rules.h), and we ask for the same port by IPv4. While droverd is away nobody answers
 // there, and clients go on to 127.0.0.1 by themselves. TCP alone.
+//
+// It also stands in for the engine's userland proxy: it takes the IPv6 connections, from anywhere,
+// for a container that has joined a port (docker/joined_ports.h) and has only an IPv4 address.
 
 #include <cstdint>
 

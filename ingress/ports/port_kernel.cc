@@ -126,6 +126,12 @@ PortsDone carryOut(const PortPlan& plan, PortsDone before) {
   } catch (const std::exception& failed) {
     done.faults.push_back(failed.what());
     done.rules.clear();
+    return done;
+  }
+  try {
+    overlay::putTables({relayRules(ports)}, done.rules);
+  } catch (const std::exception& failed) {
+    done.faults.push_back(std::string("cannot serve IPv6 clients: ") + failed.what());
   }
   return done;
 }
@@ -134,7 +140,9 @@ PortsDone removeAll() {
   PortsDone done;
   try {
     overlay::RuleTables unknown;
-    overlay::putTables(portRules({}, {}, {}), unknown);
+    std::vector<overlay::RuleTable> none = portRules({}, {}, {});
+    none.push_back(relayRules({}));
+    overlay::putTables(none, unknown);
     changeUserChain(ownAccepts);
   } catch (const std::exception& failed) {
     done.faults.push_back(failed.what());

@@ -142,7 +142,7 @@ std::string rulesOf(int bits, const SharedPorts& ports, const MeshHosts& hosts,
   return rules;
 }
 
-// What this host's processes ask of [::1] goes to loopback_relay.h, which asks 127.0.0.1.
+// What this host's processes ask of [::1] goes to loopback_relay.h, which asks by IPv4.
 std::string loopbackRules(const SharedPorts& ports, const MeshHosts& hosts) {
   std::string numbers;
   for (const auto& [port, targets] : ports) {
@@ -237,6 +237,24 @@ std::vector<overlay::RuleTable> portRules(const SharedPorts& ports, const MeshHo
           {tableOf(128),
            rulesOf(128, ports, hosts, own, virtualV6, sources) + loopbackRules(ports, hosts),
            {}}};
+}
+
+// The packets keep their port, so a host firewall treats them like those for the engine's proxy.
+overlay::RuleTable relayRules(const SharedPorts& ports) {
+  std::string numbers;
+  for (const auto& [port, targets] : ports) {
+    if (!targets.isRelayed) continue;
+    numbers.append(numbers.empty() ? "" : ", ").append(std::to_string(port.number));
+  }
+  overlay::RuleTable table{tableOf(128) + "_relay", {}, {}};
+  // The chain follows all DNAT, which may have chosen another host.
+  if (!numbers.empty())
+    table.rules =
+        "chain prerouting {\ntype filter hook prerouting priority -90;\nip6 daddr != ::1 "
+        "tcp dport { " +
+        numbers + " } fib daddr type local tproxy to [::1]:" + std::to_string(loopbackRelayPort) +
+        "\n}\n";
+  return table;
 }
 
 std::vector<std::vector<std::string>> missingAccepts(std::string_view listed) {

@@ -66,6 +66,10 @@ std::vector<overlay::RuleTable> portRules(const SharedPorts& ports, const MeshHo
                                           const VirtualRules& virtualV6 = {},
                                           const ClientSources& sources = {});
 
+// Returns the table that gives the IPv6 connections of relayed ports to loopback_relay.h. It is a
+// table of its own, because a kernel may lack the statement tproxy.
+overlay::RuleTable relayRules(const SharedPorts& ports);
+
 // Docker has everything dropped that is forwarded between others' devices. What goes to and comes
 // from the mesh has to be let through in the chain that Docker leaves to its users, where their own
 // rules come first: what to tell iptables or ip6tables, call by call, if it has listed that chain

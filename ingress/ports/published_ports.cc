@@ -21,6 +21,7 @@ struct Holder {
   const cluster::NodeId* host;
   const Publication* what;
   std::optional<MeshTarget> joined;  // where it is reached, if its engine does not have the port
+  bool isRelayed = false;            // its host passes IPv6 connections on to its IPv4 address
   // Who was first.
   bool operator<(const Holder& other) const {
     return std::tie(what->created, *id) < std::tie(other.what->created, *other.id);
@@ -66,6 +67,7 @@ Targets targetsOf(std::vector<Holder> holders, const cluster::NodeId& self) {
     if (each.joined) {
       targets.joined.insert(*each.joined);
     } else if (isHere(each)) {
+      targets.isRelayed = each.isRelayed && (targets.isRelayed || !targets.here);
       targets.here = true;
     } else {
       targets.others.insert(*each.host);
@@ -145,14 +147,17 @@ SharedPorts sharedPorts(const Publications& all, const cluster::NodeId& self,
       const bool isJoined = joined != publication.joined.end();
       const std::optional<MeshTarget> target =
           isJoined ? find(id, joined->second, port.bits) : std::nullopt;
-      if (target || !isJoined) byPort[port].push_back({&id, &host, &publication, target});
+      const bool isRelayed = isJoined && !target && port.bits == 128 && port.protocol == "tcp" &&
+                             find(id, joined->second, 32);
+      if (target || !isJoined || isRelayed)
+        byPort[port].push_back({&id, &host, &publication, target, isRelayed});
     }
   }
   SharedPorts shared;
   for (auto& [port, holders] : byPort) {
     preferUp(holders, [&](const Holder& each) { return up.contains(*each.host); });
     Targets targets = targetsOf(std::move(holders), self);
-    if (!targets.others.empty() || !targets.joined.empty())
+    if (!targets.others.empty() || !targets.joined.empty() || targets.isRelayed)
       shared.emplace(port, std::move(targets));
   }
   return shared;

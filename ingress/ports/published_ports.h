@@ -69,6 +69,8 @@ struct Targets {
   // Replicas that have joined the port. They are reached as tasks are, beside `here` and `others`.
   std::set<MeshTarget> joined = {};
   bool leavesLoopback = false;  // a process of this host listens there, as systemd-resolved does
+  // The container that `here` means has joined the port and has no IPv6 address (loopback_relay.h).
+  bool isRelayed = false;
   bool operator==(const Targets&) const = default;
 };
 using SharedPorts = std::map<Port, Targets>;

@@ -1,5 +1,6 @@
 """`docker compose up` with io.drover.update.order=start-first, and Compose containers that watch their image."""
 
+import contextlib
 import json
 import time
 
@@ -90,6 +91,31 @@ def test_no_request_fails_and_a_broken_version_leaves_the_old_one(cluster, compo
     finally:
         answers = clients[0].end()
     assert set(answers) == {"200"}
+
+
+@pytest.mark.parametrize("address", ["", "0.0.0.0:"])
+def test_an_update_keeps_the_address_families_of_a_published_port(cluster, compose, tmp_path, address):
+    one, two, third = cluster
+    file = SHOP.replace('"8080:80"', f'"{address}8080:80"') + f"      io.drover.node: {two.name}\n"
+    write(tmp_path, {"compose.yaml": file})
+
+    def over_ipv6(client, node):
+        return inside(client, "curl", "-sgm5", f"http://[fd00:97::{node.host.number}]:8080", check=False).strip()
+
+    with contextlib.ExitStack() as undo:
+        for node in cluster:
+            own = f"fd00:97::{node.host.number}/64", "dev", "eth0"
+            node.host.run("ip", "address", "add", *own, "nodad")
+            undo.callback(node.host.run, "ip", "address", "del", *own)
+        forwarding = one.host.run("sysctl", "net.ipv6.conf.all.forwarding").replace(" ", "").strip()
+        one.host.run("sysctl", "net.ipv6.conf.all.forwarding=1")
+        undo.callback(one.host.run, "sysctl", forwarding)
+        # The engine has the port for the first and the third container, and droverd for the second.
+        for version in "123":
+            assert compose(one, "up", "--wait", VERSION=version).returncode == 0
+            wait_until(lambda: published(one) == version, 30)
+            for client, node in (third, two), (two, two), (third, one):
+                wait_until(lambda: over_ipv6(client, node) == ("" if address else version), 10, what=node.name)
 
 
 @pytest.mark.parametrize(("more", "message"), [

@@ -43,7 +43,7 @@ base::Task<std::string> heardAt(base::Loop& loop, std::string host, uint16_t por
 
 }  // namespace
 
-Test(loopback_relay, has_127_0_0_1_answer_for_ports_of_others) {
+Test(loopback_relay, asks_ipv4_for_the_ports_of_other_hosts) {
   cr_assert_eq(::unshare(CLONE_NEWNET), 0, "this test needs root");
   base::runOrThrow({"ip", "link", "set", "lo", "up"});
   const MeshHosts hosts{{node('b'), {address("169.254.200.2"), address("fd00::2")}}};
@@ -52,7 +52,7 @@ Test(loopback_relay, has_127_0_0_1_answer_for_ports_of_others) {
   overlay::RuleTables done;
   overlay::putTables({portRules(ports, hosts, {}).back()}, done);
   Stage stage;
-  base::Fd listener = base::listenTcp("127.0.0.1", 8080);
+  base::Fd listener = base::listenTcp("0.0.0.0", 8080);
   base::Scope greetings([](std::exception_ptr) {});
   stage.start(greetAll(stage.loop, listener.get(), greetings));
   base::Log log;
