@@ -41,7 +41,8 @@ Slot readSlot(std::string_view list) {
     const std::string& name = facts->names.front();
     slot.push_back({id, name, facts->state, facts->created, labels::startsFirst(own),
                     catalog::parseRetiringName(name, id),
-                    catalog::parseMovingName(name).value_or(catalog::MovingName()).shortId});
+                    catalog::parseMovingName(name).value_or(catalog::MovingName()).shortId,
+                    facts->isOnHostNetwork});
   }
   return slot;
 }
@@ -75,6 +76,8 @@ Effect effectOf(Request request, const Slot& slot, std::string_view id, int64_t 
     return each.state == "created" && each.startsFirst && each.name.starts_with(prefix);
   });
   if (successor == slot.end()) return Effect::endsSlot;
+  // Its process has the host's ports, which the successor could not publish.
+  if (target->isOnHostNetwork) return Effect::none;
   // A successor that has never become ready is replaced at once.
   const bool isServed = std::ranges::any_of(
       slot, [](const SlotMember& each) { return each.formerName && each.isRunning(); });
