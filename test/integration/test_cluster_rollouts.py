@@ -585,6 +585,29 @@ def test_an_update_continues_after_a_restart_of_the_containers_node(cluster, com
     wait_until(lambda: published(one) == "1 new", 30)
 
 
+def test_a_new_leader_undoes_an_interrupted_update_before_it_stops_another_replica(cluster, compose, tmp_path):
+    one = cluster[0]
+    name = one.docker("node", "ls", "--format={{.ManagerStatus}} {{.Hostname}}").partition("Leader ")[2].split()[0]
+    leader = next(each for each in cluster if each.name == name)
+    other = next(each for each in cluster if each is not leader)
+    variables = {"VERSION": "1", "IMAGE": f"{one.host.address}:5000/interrupted:1", "RETRIES": "1000"}
+    push(one, variables["IMAGE"], "old")
+    file = SHOP.replace("update.order: start-first", "image.watch: 1s").replace("container_name: shop", "scale: 2")
+    write(tmp_path, {"compose.yaml": file + f"      io.drover.node: {other.name}\n"})
+    assert compose(one, "up", "--wait", **variables).returncode == 0
+
+    def successors():
+        return other.direct.docker("ps", "--all", "--quiet", "--filter=name=moving").split()
+
+    push(one, variables["IMAGE"], "; mkfifo /built #")  # The container waits for that file.
+    [first] = wait_until(lambda: other.direct.docker("ps", "--quiet", "--filter=name=moving").split(), 60)
+    leader.kill_hard()
+    leader.start()
+    later = wait_until(lambda: set(successors()) - {first}, 120)
+    assert successors() == list(later)
+    await_agreement(cluster, 60)
+
+
 def test_a_webhook_without_polling_deploys_a_later_image_of_the_same_commit(lab, one, tmp_path):
     image = f"{one.host.address}:5000/late:1"
     push(one, image, "first")

@@ -17,7 +17,7 @@
 namespace rollouts {
 namespace {
 
-constexpr std::chrono::seconds nodeRestartsWithin(60), askNodeEvery(1);
+constexpr std::chrono::seconds nodeRestartsWithin(60), askNodeEvery(1), settledWithin(180);
 
 std::string specOfContainer(const catalog::Context& c,
                             const catalog::ContainerIndex::Entry& entry) {
@@ -39,6 +39,23 @@ std::string whyTied(const catalog::Context& c, const scheduler::Scheduler& sched
   for (const orchestrator::Unit& unit : relocation.unitsOn(entry.second.owner)) {
     if (std::ranges::count(unit, entry.first) > 0 && unit.back() != entry.first)
       return "other containers link to it, share its namespaces or volumes, or are its sidekicks";
+  }
+  return {};
+}
+
+// Returns the name of a container whose update has not ended, on a node that is up, or "".
+std::string findUnfinishedUpdate(const catalog::Context& c) {
+  for (const cluster::Node& node : c.nodes.nodes()) {
+    for (const auto& [id, entry] : c.index.of(node.id)) {
+      const catalog::ContainerFacts& facts = entry->second;
+      if (!node.up || facts.names.empty() ||
+          !catalog::findLabel(facts.labels, labels::imageWatchLabel))
+        continue;
+      const std::optional<catalog::MovingName> name = catalog::parseMovingName(facts.names.front());
+      const catalog::ContainerIndex::Entry* old =
+          name ? c.index.find(name->shortId).entry : nullptr;
+      if (old && old->second.owner == node.id) return name->name;
+    }
   }
   return {};
 }
@@ -188,11 +205,25 @@ base::Task<std::string> ContainerUpdates::pull(cluster::Node node, std::string i
   co_return std::move(reply.body);
 }
 
+// An earlier leader may have left a container stopped. Starting it again needs the turn, and
+// another update could stop the last replica that serves.
+base::Task<std::shared_ptr<void>> ContainerUpdates::awaitTurn() {
+  for (const base::Time end = c_.loop.now() + settledWithin;;) {
+    std::shared_ptr<void> turn = co_await orchestrator_.relocation.turn();
+    const std::string other = findUnfinishedUpdate(c_);
+    if (other.empty()) co_return turn;
+    turn.reset();
+    if (c_.loop.now() >= end)
+      throw base::ApiError(503, "an interrupted update of container " + other + " has not ended");
+    co_await base::sleepFor(c_.loop, askNodeEvery);
+  }
+}
+
 base::Task<base::Status> ContainerUpdates::replace(cluster::Node node, WatchedContainer watched,
                                                    docker::ImageReference image, std::string digest,
                                                    std::string imageId) {
   const std::string& container = watched.id;
-  const std::shared_ptr<void> turn = co_await orchestrator_.relocation.turn();
+  const std::shared_ptr<void> turn = co_await awaitTurn();
   const catalog::NodeReply inspected = co_await c_.nodeClient.inspect(node, container);
   const std::string oldImageId(base::text(base::parseJson(inspected.body), "Image"));
   const catalog::NodeReply oldImage =

@@ -29,6 +29,7 @@ class ContainerUpdates {
   base::Task<bool> predatesBuild(cluster::Node node, std::string running, std::string pinned);
   // Returns the inspection of the image on that node.
   base::Task<std::string> pull(cluster::Node node, std::string image);
+  base::Task<std::shared_ptr<void>> awaitTurn();
   base::Task<base::Status> replace(cluster::Node node, WatchedContainer watched,
                                    docker::ImageReference image, std::string digest,
                                    std::string imageId);
