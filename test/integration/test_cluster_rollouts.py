@@ -550,6 +550,7 @@ def test_a_container_that_was_stopped_for_an_update_survives_a_prune_and_is_not_
     [successor] = wait_until(lambda: one.docker("ps", "--quiet", "--filter=name=shop.moving").split(), 60)
     one.docker("rm", "--force", successor)
     wait_until(lambda: published(one) == "1 old", 60, what=lambda: containers(one))
+    assert policy() == "always"
 
 
 def test_doctor_warns_until_the_watch_can_read_its_registry(cluster, compose, tmp_path):

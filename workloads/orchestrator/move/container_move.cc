@@ -151,9 +151,9 @@ base::Task<base::Status> ContainerMove::startBeside(const Members& members) {
 
 base::Task<base::Status> ContainerMove::startInstead(Members& members) {
   base::Status ready = co_await areAsTheyWere(members);
-  for (const Member& each : members) {
+  for (Member& each : members) {
     if (ready.ok() && each.from.id == each.to.id)
-      ready = co_await preventRevival(parts_.nodeClient, each.from, each.old);
+      ready = co_await preventRevival(parts_.nodeClient, each.from, each.old, each.hadAlways);
   }
   if (!ready.ok()) co_return ready;
   for (Member& each : members) each.wasStopped = true;
@@ -227,7 +227,8 @@ base::Task<base::Status> ContainerMove::goBack(const Members& members) {
   for (auto each = members.rbegin(); each != members.rend(); ++each) {
     base::Status removed;
     if (each->stopsFirst && each->from.id == each->to.id)
-      removed = co_await restoreRevival(parts_.nodeClient, each->to, each->old, each->successor);
+      removed = co_await restoreRevival(parts_.nodeClient, each->to, each->old, each->successor,
+                                        each->hadAlways);
     if (removed.ok()) removed = co_await remove(each->to, each->successor, each->waiting);
     if (!removed.ok()) co_return removed;
   }

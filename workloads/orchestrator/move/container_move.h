@@ -115,6 +115,7 @@ class ContainerMove {
     std::vector<FixedAddress> fixed = {};
     const Update* update = nullptr;
     bool stopsFirst = false;
+    bool hadAlways = false;   // the old one's restart policy (revival.h)
     bool wasStopped = false;  // the old one, before its successor was well
   };
   using Members = std::vector<Member>;

@@ -5,33 +5,42 @@
 namespace orchestrator {
 namespace {
 
-// Gives `container` the policy if `model` has the policy "always".
-base::Task<base::Status> replaceAlways(catalog::NodeClient client, cluster::Node node,
-                                       std::string model, std::string container,
-                                       std::string policy) {
-  catalog::NodeReply reply = co_await client.inspect(node, model);
-  const rapidjson::Document json = base::parseJson(reply.body);
+bool restartsAlways(const catalog::NodeReply& inspected) {
+  const rapidjson::Document json = base::parseJson(inspected.body);
   const rapidjson::Value& own = base::child(base::child(json, "HostConfig"), "RestartPolicy");
-  if (base::text(own, "Name") == "always") {
-    std::string body = R"({"RestartPolicy":{"Name":")" + policy + R"("}})";
-    base::HttpCall call =
-        catalog::changeCall("POST", "/containers/" + container + "/update", std::move(body));
-    reply = co_await client.change(node, std::move(call), docker::Effect::containers, container);
-  }
-  co_return reply.status == 404 ? base::Status() : reply.outcome();
+  return base::text(own, "Name") == "always";
+}
+
+base::Status outcomeUnlessGone(const catalog::NodeReply& reply) {
+  return reply.status == 404 ? base::Status() : reply.outcome();
+}
+
+base::Task<base::Status> setRestartPolicy(catalog::NodeClient client, cluster::Node node,
+                                          std::string container, std::string policy) {
+  std::string body = R"({"RestartPolicy":{"Name":")" + policy + R"("}})";
+  base::HttpCall call =
+      catalog::changeCall("POST", "/containers/" + container + "/update", std::move(body));
+  const catalog::NodeReply reply =
+      co_await client.change(node, std::move(call), docker::Effect::containers, container);
+  co_return outcomeUnlessGone(reply);
 }
 
 }  // namespace
 
 base::Task<base::Status> preventRevival(catalog::NodeClient client, cluster::Node node,
-                                        std::string container) {
-  return replaceAlways(client, std::move(node), container, container, "unless-stopped");
+                                        std::string container, bool& hadAlways) {
+  const catalog::NodeReply inspected = co_await client.inspect(node, container);
+  hadAlways = restartsAlways(inspected);
+  if (!hadAlways) co_return outcomeUnlessGone(inspected);
+  co_return co_await setRestartPolicy(client, node, container, "unless-stopped");
 }
 
 base::Task<base::Status> restoreRevival(catalog::NodeClient client, cluster::Node node,
-                                        std::string container, std::string successor) {
-  return replaceAlways(client, std::move(node), std::move(successor), std::move(container),
-                       "always");
+                                        std::string container, std::string successor,
+                                        bool hadAlways) {
+  const catalog::NodeReply inspected = co_await client.inspect(node, successor);
+  if (!hadAlways && !restartsAlways(inspected)) co_return outcomeUnlessGone(inspected);
+  co_return co_await setRestartPolicy(client, node, container, "always");
 }
 
 }  // namespace orchestrator

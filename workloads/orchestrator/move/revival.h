@@ -13,9 +13,10 @@ namespace orchestrator {
 
 // Both do nothing for a container that has another policy, or that is gone.
 base::Task<base::Status> preventRevival(catalog::NodeClient client, cluster::Node node,
-                                        std::string container);
-// The successor has the original policy, so call this before it is removed.
+                                        std::string container, bool& hadAlways);
+// Without `hadAlways`, the successor tells the original policy, so call this before it is removed.
 base::Task<base::Status> restoreRevival(catalog::NodeClient client, cluster::Node node,
-                                        std::string container, std::string successor);
+                                        std::string container, std::string successor,
+                                        bool hadAlways = false);
 
 }  // namespace orchestrator
