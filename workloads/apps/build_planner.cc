@@ -169,8 +169,10 @@ base::Task<> BuildPlanner::provide(const DeployRequest& request, const Project& 
            earlier.at(each.service).definition == base::sha256(each.definition);
   };
   const bool hasFiles = !request.source.files.empty();
+  const bool keepsImages = !request.git || (request.keepsBuiltImages &&
+                                            draft.stack.current().commit == draft.revision.commit);
   const bool buildsCommit = !followedCommit(draft).empty() &&
-                            (request.git || !std::ranges::all_of(project.builds, isUnchanged));
+                            (!keepsImages || !std::ranges::all_of(project.builds, isUnchanged));
   BuiltImageMap built;
   if (buildsCommit) {
     built = co_await buildCommit(request, project, draft);

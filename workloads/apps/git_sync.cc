@@ -134,6 +134,7 @@ base::Task<> GitSync::syncNewCommit(std::string name) {
   request.git = stack.git;
   request.git->error.clear();
   std::string commit = stack.git->commit, error;
+  bool isDeploying = false;
   try {
     const Git::Head head = co_await git_.resolve(stack.git->remote);
     // Another node is deploying this commit, or a user is linking the stack to another source.
@@ -141,10 +142,12 @@ base::Task<> GitSync::syncNewCommit(std::string name) {
         build && (build->commit == head.commit || build->source != stack.git->remote.text()))
       co_return;
     // CI calls when an image is ready, and an earlier call may have deployed its commit without it.
-    const bool awaitsImages = isRequested && stack.git->poll.count() == 0 &&
-                              !stack.git->hasErrorOfCommit() && stack.current().rollbackTo == 0;
+    const bool awaitsImages =
+        isRequested && stack.git->poll.count() == 0 && stack.canRepeatCommit();
     if (head.commit != commit || awaitsImages) {
       request.git->commit = head.commit;
+      request.keepsBuiltImages = head.commit == commit;
+      isDeploying = true;
       const api::Plan plan = co_await planner_.deploy(request);
       // This build may have canceled that of a newer commit on another node.
       if (plan.builds) syncing_[name] = true;
@@ -160,7 +163,7 @@ base::Task<> GitSync::syncNewCommit(std::string name) {
     if (failure.status() == buildCanceledStatus) co_return;
     error = failure.what();
     // A failure of the server or of the cluster is not the commit's, which is tried again.
-    if (failure.status() < 500 && request.git->commit != commit) {
+    if (failure.status() < 500 && isDeploying) {
       commit = request.git->commit;
       error = GitLink::errorPrefix(commit) + error;
     }
@@ -175,9 +178,11 @@ base::Task<> GitSync::recordResult(Stack stack, std::string commit, std::string 
       return false;
     if (!now.git || now.git->commit != stack.git->commit) return false;
     // The text of a server's failure may differ each time.
-    isNews = now.git->commit != commit || now.git->error.empty() != error.empty();
+    const GitLink before = *now.git;
     now.git->commit = commit;
     now.git->error = error;
+    isNews = before.commit != commit || before.error.empty() != error.empty() ||
+             before.hasErrorOfCommit() != now.git->hasErrorOfCommit();
     return isNews;
   };
   co_await stacks_.update(stack.id, change);

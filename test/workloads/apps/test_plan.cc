@@ -109,6 +109,29 @@ Test(stack, revisions_of_the_image_watch_do_not_displace_a_rollback_or_a_failure
   cr_expect(stack.revisions.size() == maxRevisions && stack.lastGood()->number == 34);
 }
 
+Test(stack, a_commit_is_not_repeated_after_its_rollback) {
+  Stack stack;
+  stack.git.emplace().remote.url = "https://h/r";
+  const auto add = [&stack](const char* author, const char* commit, uint64_t rollbackTo = 0) {
+    Revision revision;
+    revision.author = author;
+    revision.commit = std::string("https://h/r@") + commit;
+    revision.rollbackTo = rollbackTo;
+    stack.add(revision);
+    return stack.canRepeatCommit();
+  };
+  stack.git->commit = "good";
+  cr_expect(add("user", "good"));
+  cr_expect_not(add("user", "good", 1), "to an earlier image of the same commit");
+  cr_expect_not(add(imageWatchAuthor, "good"));
+  stack.git->commit = "bad";
+  stack.git->error = GitLink::errorPrefix("bad") + "no such image";
+  cr_expect(stack.canRepeatCommit(), "it has never been deployed");
+  cr_expect(add("user", "bad"));
+  cr_expect_not(add("user", "good", 1));
+  cr_expect_not(add("user", "good"), "a variable was set after the rollback");
+}
+
 // Later releases must read these.
 Test(stack, the_stored_forms_stay_readable) {
   const std::string stack =

@@ -44,6 +44,7 @@ struct DeployRequest {
   docker::Variables registryAuth;
   bool isSync = false;               // new files that change no object are no revision
   bool keepsReportedImages = false;  // those of services with io.drover.image.action=notify
+  bool keepsBuiltImages = false;     // if the current revision has the same commit
 };
 
 DeployRequest readDeployRequest(const catalog::ApiRequest& request, const api::Deploy& body);

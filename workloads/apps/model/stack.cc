@@ -140,6 +140,19 @@ bool Stack::hasOnlyWatchRevisionsAfter(uint64_t number) const {
          std::cmp_equal(std::ranges::count_if(revisions, isLaterOfWatch), version() - number);
 }
 
+bool Stack::canRepeatCommit() const {
+  if (!git) return false;
+  const auto hasCommit = [text = git->remote.text() + "@" + git->commit](const Revision& each) {
+    return each.commit == text;
+  };
+  if (!hasCommit(current()))
+    return git->hasErrorOfCommit() && std::ranges::none_of(revisions, hasCommit);
+  const auto last = std::find_if(revisions.rbegin(), revisions.rend(), [](const Revision& each) {
+    return each.author != imageWatchAuthor || each.rollbackTo != 0;
+  });
+  return last == revisions.rend() || last->rollbackTo == 0;
+}
+
 std::string Stack::authFor(std::string_view image) const {
   const std::optional<docker::ImageReference> reference = docker::parseImageReference(image);
   auto found = reference ? registryAuth.find(reference->domain) : registryAuth.end();

@@ -118,6 +118,8 @@ struct Stack {
   const Revision* lastGood() const;
   // Returns whether there are revisions after `number`, and the image watch has made all of them.
   bool hasOnlyWatchRevisionsAfter(uint64_t number) const;
+  // Returns whether the link's last commit can be deployed again without undoing a rollback.
+  bool canRepeatCommit() const;
   // Numbers and appends a revision. The oldest is dropped, unless it is the last good one. A
   // revision of the image watch also spares those that tell the watch which images to leave out.
   void add(Revision revision);
