@@ -156,7 +156,7 @@ base::Task<> Builder::execute(Run& run) {
   }
   // Another node may have room, and the commit is not at fault.
   if (!result.ok() && reportsFullDisk(run.output.encode() + result.why()))
-    result = {buildOutOfSpaceStatus, result.why()};
+    result = {buildOutOfSpaceStatus, "it ran out of disk space: " + result.why()};
   const auto finish = [&](std::optional<StackBuild>& build) {
     if (!build || !build->isRunning() || build->builder.node != c_.nodes.self().text())
       return false;

@@ -58,18 +58,23 @@ std::optional<StackBuild> Builds::runningOf(const std::string& stack) const {
   return found == builds.end() ? std::nullopt : std::optional(*found);
 }
 
-// The last builder has the cache.
-std::vector<cluster::Node> Builds::candidates(const std::string& stack) const {
+// The last builder has the cache. A node that this commit has filled comes last.
+std::vector<cluster::Node> Builds::candidates(const BuildJob& job) const {
   std::string last;
-  for (const StackBuild& each : of(stack)) {
+  std::set<std::string, std::less<>> filled;
+  for (const StackBuild& each : of(job.stack)) {
     if (last.empty() && each.status < 500) last = each.builder.node;
+    if (each.commit == job.commit && each.status == buildOutOfSpaceStatus)
+      filled.insert(each.builder.node);
   }
-  std::multimap<std::tuple<bool, bool, bool>, cluster::Node, std::greater<>> ranked;
+  std::multimap<std::tuple<bool, bool, bool, bool>, cluster::Node, std::greater<>> ranked;
   for (const cluster::NodeView& view : c_.nodes.nodeViews()) {
     const std::optional<cluster::Node> node = c_.locator.node(view.id);
     // A builder may be drained so that it runs no tasks.
     if (node && node->up && (isLabeledBuilder(view) || view.record.availability == "active"))
-      ranked.emplace(std::tuple(isLabeledBuilder(view), view.id.text() == last, view.self), *node);
+      ranked.emplace(std::tuple(!filled.contains(view.id.text()), isLabeledBuilder(view),
+                                view.id.text() == last, view.self),
+                     *node);
   }
   std::vector<cluster::Node> nodes;
   nodes.reserve(ranked.size());
@@ -79,7 +84,7 @@ std::vector<cluster::Node> Builds::candidates(const std::string& stack) const {
 
 base::Task<> Builds::assign(BuildJob job, std::string lostBuilder) {
   std::string refusals;
-  const std::vector<cluster::Node> nodes = candidates(job.stack);
+  const std::vector<cluster::Node> nodes = candidates(job);
   for (const cluster::Node& node : nodes) {
     if (node.id.text() == lostBuilder && nodes.size() > 1) continue;
     base::Status accepted;

@@ -40,7 +40,7 @@ class Builds {
   std::vector<std::string> warnings() const;
 
  private:
-  std::vector<cluster::Node> candidates(const std::string& stack) const;
+  std::vector<cluster::Node> candidates(const BuildJob& job) const;
   base::Task<> assign(BuildJob job, std::string lostBuilder);
   // Returns the build when it has ended, or when its builder is lost.
   base::Task<StackBuild> awaitEnd(std::string id);
