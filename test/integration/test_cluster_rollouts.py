@@ -93,6 +93,14 @@ def test_no_request_fails_and_a_broken_version_leaves_the_old_one(cluster, compo
     assert set(answers) == {"200"}
 
 
+def test_a_healthy_container_that_listens_only_on_loopback_does_not_take_over(one, compose, tmp_path):
+    write(tmp_path, {"compose.yaml": SHOP + "      io.drover.update.deadline: 8s\n"})
+    assert compose(one, "up", "--wait", VERSION="1").returncode == 0
+    failed = compose(one, "up", "--detach", VERSION="2", SERVER="httpd -p 127.0.0.1:80")
+    assert failed.returncode == 1 and b"accepts no connections on port 80" in failed.stderr
+    assert published(one) == "1"
+
+
 @pytest.mark.parametrize("address", ["", "0.0.0.0:"])
 def test_an_update_keeps_the_address_families_of_a_published_port(cluster, compose, tmp_path, address):
     one, two, third = cluster

@@ -92,11 +92,11 @@ base::Task<Readiness> checkReadiness(catalog::Context& c, std::string container,
   std::string why = "has not run for " + base::shortDuration(steadyWithoutCheck);
   if (status != "running") {
     why = isNew ? "has not been started" : "is paused";
-  } else if (!health.empty()) {
-    if (health == "healthy") co_return Readiness{ready};
+  } else if (!health.empty() && health != "healthy") {
     if (health == "unhealthy") co_return Readiness{failed, "is unhealthy"};
     why = "has not passed its health check";
-  } else if (age >= steadyWithoutCheck) {
+  } else if (!health.empty() || age >= steadyWithoutCheck) {
+    // A check inside the container also passes if the server listens only on its loopback address.
     const catalog::NodeReply earlier = co_await c.nodeClient.inspect(here, predecessor);
     const OpenPorts before = co_await probePorts(c.loop, predecessor, earlier.body);
     const OpenPorts now = co_await probePorts(c.loop, container, found.body);
