@@ -1,5 +1,6 @@
 """`docker compose up` with io.drover.update.order=start-first, and Compose containers that watch their image."""
 
+import concurrent.futures
 import contextlib
 import json
 import time
@@ -91,6 +92,29 @@ def test_no_request_fails_and_a_broken_version_leaves_the_old_one(cluster, compo
     finally:
         answers = clients[0].end()
     assert set(answers) == {"200"}
+
+
+def test_the_old_container_outlives_a_stop_and_the_removal_of_a_failed_one(one, compose):
+    broken = {"VERSION": "2", "SERVER": "httpd -p 81", "RETRIES": "1"}
+    assert compose(one, "up", "--wait", VERSION="1").returncode == 0
+    assert compose(one, "up", "--detach", **broken).returncode == 1
+    assert compose(one, "stop", **broken).returncode == 0
+    assert one.docker("ps", "--quiet", "--filter=name=shop") == ""
+    failed = compose(one, "start", **broken)
+    assert failed.returncode == 1 and b"the previous one keeps serving" in failed.stderr
+    wait_until(lambda: published(one) == "1", 30)
+    assert compose(one, "rm", "--force", **broken).returncode == 0
+    wait_until(lambda: containers(one) == ["shop"] and published(one) == "1", 30, what=lambda: containers(one))
+
+
+def test_up_fails_if_its_new_container_is_removed(one, compose):
+    assert compose(one, "up", "--wait", VERSION="1").returncode == 0
+    with concurrent.futures.ThreadPoolExecutor() as pool:
+        update = pool.submit(compose, one, "up", "--detach", VERSION="2", SERVER="httpd -p 81", RETRIES="1000")
+        wait_until(lambda: len(one.docker("ps", "--quiet", "--filter=name=shop").split()) == 2, 30)
+        one.docker("rm", "--force", "shop")
+        assert update.result().returncode == 1
+    wait_until(lambda: containers(one) == ["shop"] and published(one) == "1", 30, what=lambda: containers(one))
 
 
 def test_a_healthy_container_that_listens_only_on_loopback_does_not_take_over(one, compose, tmp_path):

@@ -132,10 +132,12 @@ base::Task<bool> Rollouts::serve(Step step) {
     co_await cancelHere(step.container);
     co_return false;
   }
+  if (step.name == "switch") {
+    co_await switchHere(step.container);
+    co_return false;
+  }
   for (;;) {
-    base::Task<Readiness> check =
-        step.name == "ready" ? checkUpdate(step) : advance(step.container);
-    const Readiness readiness = co_await std::move(check);
+    const Readiness readiness = co_await checkUpdate(step);
     if (readiness.state == Readiness::State::ready) co_return false;
     if (readiness.state == Readiness::State::failed) throw base::ApiError(500, readiness.why);
     co_await base::sleepFor(c_.loop, checkEvery);
@@ -164,7 +166,8 @@ base::Task<bool> Rollouts::deferHere(std::string container, Request request) {
   const int64_t now = base::unixTime();  // a switch may hold the lock for long
   const LockedSlot slot = co_await lockSlot(container);
   const Effect effect = effectOf(request, slot.members, container, now);
-  if (effect == Effect::endsSlot) co_await removeRetiring(slot.members);
+  startedAlone_.erase(container);
+  if (effect == Effect::endsSlot) co_await endRetiring(slot.members, request);
   if (effect != Effect::deferred || request == Request::stop) co_return effect == Effect::deferred;
   const std::string name =
       catalog::retiringName(findMember(slot.members, container)->name, container);
@@ -172,6 +175,36 @@ base::Task<bool> Rollouts::deferHere(std::string container, Request request) {
   renamed.throwIfFailed();
   co_await c_.publisher.published();
   co_return true;
+}
+
+base::Task<> Rollouts::switchHere(std::string container) {
+  using enum Readiness::State;
+  const base::ScopeGuard forget([this, container] { startedAlone_.erase(container); });
+  LockedSlot slot = co_await lockSlot(container);
+  const SlotMember* retiring = retiringIn(slot.members);
+  if (retiring && !retiring->isRunning()) startedAlone_.insert(container);
+  slot = {};
+  Readiness readiness = co_await advance(container);
+  while (readiness.state == pending) {
+    co_await base::sleepFor(c_.loop, checkEvery);
+    readiness = co_await advance(container);
+  }
+  slot = co_await lockSlot(container);
+  if (slot.members.empty())
+    throw base::ApiError(500, "container " + std::string(docker::shortId(container)) +
+                                  " was removed before it was ready");
+  if (readiness.state == ready) co_return;
+  retiring = retiringIn(slot.members);
+  const SlotMember* successor = findMember(slot.members, container);
+  if (retiring && successor && startedAlone_.contains(container)) {
+    const catalog::NodeReply started =
+        co_await c_.nodeClient.start(catalog::NodeClient::here(), retiring->id);
+    requireDone(started, "start container " + retiring->name);
+    SlotMember running = *retiring;
+    running.state = "running";
+    readiness = co_await giveUp(running, *successor, failures_[running.id].cause);
+  }
+  throw base::ApiError(500, readiness.why);
 }
 
 Rollouts::Outcome Rollouts::decide(const std::string& successor, Outcome proposed) {
@@ -210,12 +243,14 @@ base::Task<Readiness> Rollouts::checkUpdate(Step step) {
 }
 
 // The successor has the anonymous volumes.
-base::Task<> Rollouts::removeRetiring(const Slot& slot) {
+base::Task<> Rollouts::endRetiring(const Slot& slot, Request request) {
   const cluster::Node here = catalog::NodeClient::here();
   for (const SlotMember& each : slot) {
     if (!each.formerName) continue;
     catalog::NodeReply reply = co_await c_.nodeClient.stop(here, each.id);
-    if (reply.done || reply.status == 404) reply = co_await c_.nodeClient.remove(here, each.id);
+    if (reply.status != 404) requireDone(reply, "stop container " + each.name);
+    if (request == Request::stop) continue;
+    reply = co_await c_.nodeClient.remove(here, each.id);
     requireDone(reply, "remove container " + each.name);
     orchestrator_.names.removed(c_.nodes.self(), each.id, {each.name});
     failures_.erase(each.id);
@@ -252,10 +287,7 @@ base::Task<> Rollouts::drive(std::string retiring) {
 base::Task<Readiness> Rollouts::advance(std::string container) {
   using enum Readiness::State;
   const LockedSlot slot = co_await lockSlot(std::move(container));
-  const SlotMember* retiring = nullptr;
-  for (const SlotMember& each : slot.members) {
-    if (each.formerName && (!retiring || each.isRunning())) retiring = &each;
-  }
+  const SlotMember* retiring = retiringIn(slot.members);
   if (!retiring) co_return Readiness{ready};
   const SlotMember* successor = successorIn(slot.members);
   if (!successor) co_return co_await settleOrphan(*retiring, slot.identity);
@@ -266,7 +298,7 @@ base::Task<Readiness> Rollouts::advance(std::string container) {
     // Every node must know where the successor is reached before the old container is withdrawn.
     co_await ingress_.containerPorts.settled();
     co_await ingress_.withdrawal.tellAll();
-    co_await removeRetiring(slot.members);
+    co_await endRetiring(slot.members, Request::remove);
     c_.log.info("container replaced", {{"container", successor->id}, {"name", successor->name}});
   }
   if (readiness.state != failed) co_return readiness;
@@ -275,17 +307,17 @@ base::Task<Readiness> Rollouts::advance(std::string container) {
 
 // Compose sends no start for a running container, so the next `up` would report success.
 base::Task<Readiness> Rollouts::giveUp(const SlotMember& retiring, const SlotMember& successor,
-                                       std::string why) {
+                                       std::string cause) {
   const Failure earlier = failures_[retiring.id];
   const bool isKnown = earlier.successor == successor.id;
   const bool isActive = successor.isRunning() || successor.state == "restarting";
   if (isKnown && earlier.wasStopped && !isActive)
     co_return Readiness{Readiness::State::failed, earlier.text};
-  why = "container " + successor.name + " " + why + ", so the previous one " +
-        (retiring.isRunning() ? "keeps serving" : "stays") + " as " + retiring.name +
-        "; see \"docker logs " + successor.name + "\"";
+  const std::string why = "container " + successor.name + " " + cause + ", so the previous one " +
+                          (retiring.isRunning() ? "keeps serving" : "stays") + " as " +
+                          retiring.name + "; see \"docker logs " + successor.name + "\"";
   const bool stops = isActive && retiring.isRunning();
-  failures_[retiring.id] = {successor.id, why, stops};
+  failures_[retiring.id] = {successor.id, cause, why, stops};
   if (!isKnown) {
     c_.log.warn("a rollout has failed", {{"container", successor.id}, {"reason", why}});
     notify_("deploy-failed", why);
@@ -314,7 +346,7 @@ base::Task<Readiness> Rollouts::settleOrphan(const SlotMember& retiring,
   }
   if (servesElsewhere) {
     const Slot alone{retiring};
-    co_await removeRetiring(alone);
+    co_await endRetiring(alone, Request::remove);
   } else if (existsElsewhere) {
     co_return Readiness{Readiness::State::failed, "its successor on another node is not ready"};
   } else {

@@ -62,6 +62,7 @@ class Rollouts {
   base::Task<std::string> servePeer(std::string body);
   base::Task<LockedSlot> lockSlot(std::string container);
   base::Task<bool> deferHere(std::string container, Request request);
+  base::Task<> switchHere(std::string container);
   base::Task<> cancelHere(std::string container);
   base::Task<Readiness> checkUpdate(Step step);
   // Returns the first outcome that was proposed for this successor of the image watch.
@@ -71,9 +72,9 @@ class Rollouts {
   // Takes the next step in the slot of this container. It is ready once none is retiring.
   base::Task<Readiness> advance(std::string container);
   base::Task<Readiness> giveUp(const SlotMember& retiring, const SlotMember& successor,
-                               std::string why);
+                               std::string cause);
   base::Task<Readiness> settleOrphan(const SlotMember& retiring, const labels::Identity& identity);
-  base::Task<> removeRetiring(const Slot& slot);
+  base::Task<> endRetiring(const Slot& slot, Request request);
 
   catalog::Context& c_;
   ingress::Module& ingress_;
@@ -81,8 +82,10 @@ class Rollouts {
   const Notify notify_;
   base::KeyedLock locks_;
   std::set<std::string> driven_;  // IDs of retiring containers
+  // The IDs of successors whose stopped predecessor starts again if they fail.
+  std::set<std::string> startedAlone_;
   struct Failure {
-    std::string successor, text;
+    std::string successor, cause, text;
     bool wasStopped = false;  // so its exit status does not tell the cause
   };
   std::map<std::string, Failure> failures_;  // by the ID of the retiring container

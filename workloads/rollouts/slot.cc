@@ -52,6 +52,14 @@ const SlotMember* findMember(const Slot& slot, std::string_view id) {
   return found == slot.end() ? nullptr : &*found;
 }
 
+const SlotMember* retiringIn(const Slot& slot) {
+  const SlotMember* retiring = nullptr;
+  for (const SlotMember& each : slot) {
+    if (each.formerName && (!retiring || each.isRunning())) retiring = &each;
+  }
+  return retiring;
+}
+
 const SlotMember* successorIn(const Slot& slot) {
   const SlotMember* best = nullptr;
   for (const SlotMember& each : slot) {
@@ -75,12 +83,14 @@ Effect effectOf(Request request, const Slot& slot, std::string_view id, int64_t 
   const auto successor = std::ranges::find_if(slot, [&prefix](const SlotMember& each) {
     return each.state == "created" && each.startsFirst && each.name.starts_with(prefix);
   });
-  if (successor == slot.end()) return Effect::endsSlot;
+  const bool isServed = std::ranges::any_of(
+      slot, [](const SlotMember& each) { return each.formerName && each.isRunning(); });
+  // `compose down` stops before it removes. `compose rm` must not end a container that runs.
+  if (successor == slot.end())
+    return request == Request::remove && isServed ? Effect::none : Effect::endsSlot;
   // Its process has the host's ports, which the successor could not publish.
   if (target->isOnHostNetwork) return Effect::none;
   // A successor that has never become ready is replaced at once.
-  const bool isServed = std::ranges::any_of(
-      slot, [](const SlotMember& each) { return each.formerName && each.isRunning(); });
   const int64_t limit = request == Request::stop ? stopFollowsWithin : removalFollowsWithin;
   return target->isRunning() && !isServed && now - successor->created <= limit ? Effect::deferred
                                                                                : Effect::none;

@@ -34,6 +34,8 @@ std::string slotQuery(const labels::Labels& labels);
 // `list` is the engine's response.
 Slot readSlot(std::string_view list);
 const SlotMember* findMember(const Slot& slot, std::string_view id);
+// Returns a retiring container, one that runs if there is any, or nullptr.
+const SlotMember* retiringIn(const Slot& slot);
 // Returns the container that is to take the traffic of the retiring ones, or nullptr.
 const SlotMember* successorIn(const Slot& slot);
 // Returns the container that the image watch has created in the place of this one, or nullptr.
@@ -43,7 +45,8 @@ enum class Request { stop, remove };
 enum class Effect {
   none,      // the engine gets the request
   deferred,  // the container keeps running
-  endsSlot,  // the retiring containers are removed, and then the engine gets the request
+  // The retiring containers are stopped or removed too, and then the engine gets the request.
+  endsSlot,
 };
 // `now` is in seconds since 1970.
 Effect effectOf(Request request, const Slot& slot, std::string_view id, int64_t now);

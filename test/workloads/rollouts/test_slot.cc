@@ -14,15 +14,17 @@ Test(slot, a_stop_or_removal_is_deferred_only_while_compose_replaces_the_contain
     rollouts::Slot slot;
     int64_t now;
     rollouts::Effect ofStop, ofRemoval;
-  } cases[] = {{"up", {old, next}, 130, deferred, deferred},
-               {"a late stop", {old, next}, 131, none, deferred},
-               {"an interrupted up", {old, next}, 1000, none, none},
-               {"nothing serves", {{id, "web", "exited"}, next}, 100, none, none},
-               {"up after a failed one", {retiring, old, next}, 100, none, none},
-               {"down", {retiring, old}, 100, endsSlot, endsSlot},
-               {"no label", {old, {"b", name, "created", 100}}, 100, endsSlot, endsSlot},
-               {"it has started", {old, {"b", name, "exited", 100, true}}, 100, endsSlot, endsSlot},
-               {"it is retiring", {{id, "x", "running", 0, true, "web"}, next}, 100, none, none}};
+  } cases[] = {
+      {"up", {old, next}, 130, deferred, deferred},
+      {"a late stop", {old, next}, 131, none, deferred},
+      {"an interrupted up", {old, next}, 1000, none, none},
+      {"nothing serves", {{id, "web", "exited"}, next}, 100, none, none},
+      {"up after a failed one", {retiring, old, next}, 100, none, none},
+      {"stop or rm", {retiring, old}, 100, endsSlot, none},
+      {"down", {{"c", "web.retiring.c", "exited", 0, true, "web"}, old}, 100, endsSlot, endsSlot},
+      {"no label", {old, {"b", name, "created", 100}}, 100, endsSlot, endsSlot},
+      {"it has started", {old, {"b", name, "exited", 100, true}}, 100, endsSlot, endsSlot},
+      {"it is retiring", {{id, "x", "running", 0, true, "web"}, next}, 100, none, none}};
   for (const auto& each : cases) {
     cr_expect(effectOf(Request::stop, each.slot, id, each.now) == each.ofStop, "%s", each.what);
     cr_expect(effectOf(Request::remove, each.slot, id, each.now) == each.ofRemoval, "%s",
