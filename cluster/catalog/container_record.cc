@@ -5,6 +5,7 @@
 #include "base/json.h"
 #include "cluster/catalog/container_names.h"
 #include "cluster/catalog/record_text.h"
+#include "cluster/catalog/retiring_name.h"
 #include "docker/asked_image.h"
 #include "docker/merge_json.h"
 
@@ -27,6 +28,12 @@ void takeNames(ContainerFacts& facts, const Value& entry) {
     bool isLink = name.find('/', 1) != std::string::npos;
     std::vector<std::string>& names = isLink ? facts.links : facts.names;
     if (names.size() < maxParts) names.push_back(name.substr(1));
+  }
+  for (std::string& name : facts.names) {
+    std::optional<std::string> own = parseStartingName(name, text(entry, "Id"));
+    if (!own) continue;
+    name = std::move(*own);
+    facts.hasStartingName = true;
   }
 }
 

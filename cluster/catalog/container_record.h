@@ -44,6 +44,7 @@ struct Endpoint {
 // What all nodes know of a container, for names, routing and placement.
 struct ContainerFacts {
   std::vector<std::string> names;  // without the slash
+  bool hasStartingName = false;    // its engine has another name for it (retiring_name.h)
   std::vector<std::string> links;  // the same by legacy links: "web/db" for web's alias of it
   int64_t created = 0;             // seconds since 1970
   std::string image;               // as it was asked for

@@ -7,16 +7,31 @@
 #include "labels/update_labels.h"
 
 namespace catalog {
+namespace {
+
+std::optional<std::string> withoutSuffix(std::string_view name, const std::string& suffix) {
+  if (name.size() <= suffix.size() || !name.ends_with(suffix)) return std::nullopt;
+  return std::string(name.substr(0, name.size() - suffix.size()));
+}
+
+}  // namespace
 
 std::string retiringName(std::string_view name, std::string_view id) {
   return std::string(name).append(retiringMark).append(docker::shortId(id));
 }
 
 std::optional<std::string> parseRetiringName(std::string_view name, std::string_view id) {
-  const size_t suffix = retiringMark.size() + docker::shortIdSize;
-  if (name.size() <= suffix || name.substr(name.size() - suffix) != retiringName("", id))
-    return std::nullopt;
-  return std::string(name.substr(0, name.size() - suffix));
+  if (id.size() < docker::shortIdSize) return std::nullopt;
+  return withoutSuffix(name, retiringName("", id));
+}
+
+std::string startingName(std::string_view name, std::string_view id) {
+  return std::string(name).append(".starting.").append(docker::shortId(id));
+}
+
+std::optional<std::string> parseStartingName(std::string_view name, std::string_view id) {
+  if (id.size() < docker::shortIdSize) return std::nullopt;
+  return withoutSuffix(name, startingName("", id));
 }
 
 bool isRetiring(std::string_view id, const ContainerFacts& facts) {

@@ -22,6 +22,11 @@ std::string retiringName(std::string_view name, std::string_view id);
 std::optional<std::string> parseRetiringName(std::string_view name, std::string_view id);
 bool isRetiring(std::string_view id, const ContainerFacts& facts);
 
+// An engine resolves the name of each running container, ready or not. A successor that is not
+// ready therefore has the name NAME.starting.SHORT-ID there. Its facts have the name NAME.
+std::string startingName(std::string_view name, std::string_view id);
+std::optional<std::string> parseStartingName(std::string_view name, std::string_view id);
+
 // Returns the IDs of the containers of one engine that get no traffic yet, because their
 // predecessor still serves. `stopping` are the containers that are being withdrawn.
 std::set<std::string> heldSuccessors(const std::vector<docker::ContainerTable::Plain>& listed,

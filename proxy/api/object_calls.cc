@@ -111,8 +111,10 @@ base::Task<ObjectCalls::Named> ObjectCalls::named(Exchange& exchange, RouteMatch
 }
 
 void ObjectCalls::takeSuccessor(Exchange& exchange, RouteMatch& match) {
-  if (parts_.index.find(match.object).entry) return;
-  std::optional<std::string> successor = parts_.successors.find(match.object);
+  const catalog::ContainerIndex::Entry* entry = parts_.index.find(match.object).entry;
+  if (entry && !entry->second.hasStartingName) return;
+  const std::optional<std::string> successor =
+      entry ? entry->first : parts_.successors.find(match.object);
   if (!successor) return;
   std::string target(exchange.request().target());
   target.replace(static_cast<size_t>(match.object.data() - exchange.request().target().data()),

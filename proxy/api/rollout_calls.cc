@@ -64,6 +64,7 @@ base::Task<> RolloutCalls::noteUpload(const Exchange& exchange, RouteMatch match
 // The response waits for the switch, so that Compose's exit status says which version serves.
 base::Task<> RolloutCalls::start(Exchange& exchange, RouteMatch match, cluster::Node node,
                                  std::string id) {
+  co_await parts_.rollouts.prepareStart(node, id);
   base::HttpCall call = passedOn(exchange.request(), "", catalog::stopTimeout, catalog::maxAnswer);
   exchange.upstream = parts_.nodeClient.clientFor(node).name();
   const catalog::NodeReply reply =

@@ -117,6 +117,27 @@ def test_up_fails_if_its_new_container_is_removed(one, compose):
     wait_until(lambda: containers(one) == ["shop"] and published(one) == "1", 30, what=lambda: containers(one))
 
 
+def test_the_name_means_the_old_container_until_the_new_one_is_ready(cluster, compose, tmp_path):
+    one, two, _ = cluster
+    held = SHOP.replace("sleep 1;", "[ $$VERSION = 1 ] || until [ -e /go ]; do sleep 0.1; done;")
+    client = f"  client: {{image: busybox, init: true, command: sleep 1d, labels: [io.drover.node={two.name}]}}\n"
+    write(tmp_path, {"compose.yaml": held + f"      io.drover.node: {two.name}\n" + client})
+
+    def fetched():
+        return {one.cli("exec", "shop-client-1", "wget", "-qO-", "shop").stdout.strip() for _ in range(4)}
+
+    assert compose(one, "up", "--wait", VERSION="1", RETRIES="1000").returncode == 0
+    with concurrent.futures.ThreadPoolExecutor() as pool:
+        update = pool.submit(compose, one, "up", "--detach", VERSION="2", RETRIES="1000")
+        wait_until(lambda: len(one.docker("ps", "--quiet", "--filter=name=shop").split()) == 3, 30)
+        during = fetched()
+        is_taken = one.cli("create", "--name=shop", "busybox").returncode == 1
+        one.docker("exec", "shop", "touch", "/go")
+        assert update.result().returncode == 0
+    assert (during, is_taken, fetched()) == ({b"1"}, True, {b"2"})
+    assert containers(one) == ["shop", "shop-client-1"]
+
+
 def test_a_healthy_container_that_listens_only_on_loopback_does_not_take_over(one, compose, tmp_path):
     write(tmp_path, {"compose.yaml": SHOP + "      io.drover.update.deadline: 8s\n"})
     assert compose(one, "up", "--wait", VERSION="1").returncode == 0

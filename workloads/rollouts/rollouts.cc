@@ -14,7 +14,8 @@ namespace rollouts {
 namespace {
 
 constexpr const char* rolloutRoute = "/drover/v1/rollouts";
-// A build that lacks this route would take the step for another one.
+// A build that lacks one of these routes would take its step for another one.
+constexpr const char* startRoute = "/drover/v1/rollouts/start";
 constexpr const char* cancelRoute = "/drover/v1/rollouts/cancel";
 constexpr std::chrono::hours outcomesKeptFor(1);
 constexpr base::milliseconds checkEvery(200), checkFailedEvery(2'000);
@@ -23,6 +24,10 @@ constexpr std::chrono::hours longestRollout(24);
 
 void requireDone(const catalog::NodeReply& reply, const std::string& action) {
   if (!reply.done) throw base::ApiError(500, "cannot " + action + ": " + reply.why());
+}
+
+bool isInRollout(std::string_view id, const catalog::ContainerFacts& facts) {
+  return catalog::isRetiring(id, facts) || facts.hasStartingName;
 }
 
 bool isInSlot(const catalog::ContainerFacts& facts, const labels::Identity& identity) {
@@ -48,9 +53,9 @@ Rollouts::Rollouts(catalog::Context& c, ingress::Module& ingress,
             failures_.clear();
           }) {
   c.feed.on(catalog::containerKind, {[this](const auto& record) {
-              if (catalog::isRetiring(record.name, record.value)) controller_.wake();
+              if (isInRollout(record.name, record.value)) controller_.wake();
             }});
-  for (const char* route : {rolloutRoute, cancelRoute})
+  for (const char* route : {rolloutRoute, startRoute, cancelRoute})
     c.routes.addForNodes("POST", route,
                          [this](const auto& request) { return servePeer(request.body); });
   c.warnings.emplace_back([this] {
@@ -91,6 +96,11 @@ base::Task<bool> Rollouts::defer(cluster::Node node, std::string container, Requ
   return ask(std::move(node), {request == Request::stop ? "stop" : "remove", std::move(container)});
 }
 
+base::Task<> Rollouts::prepareStart(cluster::Node node, std::string container) {
+  Step step{"start", std::move(container)};
+  co_await ask(std::move(node), std::move(step));
+}
+
 base::Task<> Rollouts::awaitSwitch(cluster::Node node, std::string container) {
   Step step{"switch", std::move(container)};
   co_await ask(std::move(node), std::move(step));
@@ -109,7 +119,9 @@ base::Task<> Rollouts::cancelUpdate(cluster::Node node, std::string container) {
 
 base::Task<bool> Rollouts::ask(cluster::Node node, Step step) {
   if (node.self) co_return co_await serve(std::move(step));
-  const char* route = step.name == "cancel" ? cancelRoute : rolloutRoute;
+  const char* route = step.name == "cancel"  ? cancelRoute
+                      : step.name == "start" ? startRoute
+                                             : rolloutRoute;
   const catalog::NodeReply reply = co_await catalog::postToPeer(
       c_.causality, std::move(node), route, base::encodeJson(step), longestRollout);
   // A node of an earlier release has no rollouts.
@@ -130,6 +142,10 @@ base::Task<bool> Rollouts::serve(Step step) {
   }
   if (step.name == "cancel") {
     co_await cancelHere(step.container);
+    co_return false;
+  }
+  if (step.name == "start") {
+    co_await prepareHere(step.container);
     co_return false;
   }
   if (step.name == "switch") {
@@ -175,6 +191,24 @@ base::Task<bool> Rollouts::deferHere(std::string container, Request request) {
   renamed.throwIfFailed();
   co_await c_.publisher.published();
   co_return true;
+}
+
+base::Task<> Rollouts::prepareHere(std::string container) {
+  const LockedSlot slot = co_await lockSlot(container);
+  const SlotMember* retiring = retiringIn(slot.members);
+  const SlotMember* own = findMember(slot.members, container);
+  if (retiring && retiring->isRunning() && own && own == successorIn(slot.members))
+    co_await hideName(*own, true);
+}
+
+// The cluster knows the container by its name all the time, so the name needs no claim.
+base::Task<> Rollouts::hideName(const SlotMember& member, bool hides) {
+  if (member.hasStartingName == hides) co_return;
+  std::string name = hides ? catalog::startingName(member.name, member.id) : member.name;
+  const catalog::NodeReply renamed =
+      co_await c_.nodeClient.rename(catalog::NodeClient::here(), member.id, std::move(name));
+  if (renamed.status != 404) requireDone(renamed, "rename container " + member.name);
+  co_await c_.publisher.published();
 }
 
 base::Task<> Rollouts::switchHere(std::string container) {
@@ -259,7 +293,7 @@ base::Task<> Rollouts::endRetiring(const Slot& slot, Request request) {
 
 void Rollouts::reconcile() {
   for (const auto& [id, entry] : c_.index.of(c_.nodes.self())) {
-    if (catalog::isRetiring(id, entry->second) && driven_.insert(entry->first).second)
+    if (isInRollout(id, entry->second) && driven_.insert(entry->first).second)
       controller_.spawn(drive(entry->first));
   }
 }
@@ -288,13 +322,18 @@ base::Task<Readiness> Rollouts::advance(std::string container) {
   using enum Readiness::State;
   const LockedSlot slot = co_await lockSlot(std::move(container));
   const SlotMember* retiring = retiringIn(slot.members);
-  if (!retiring) co_return Readiness{ready};
   const SlotMember* successor = successorIn(slot.members);
+  if (!retiring && successor) co_await hideName(*successor, false);
+  if (!retiring) co_return Readiness{ready};
   if (!successor) co_return co_await settleOrphan(*retiring, slot.identity);
 
   Readiness readiness = co_await checkReadiness(c_, successor->id, retiring->id);
   if (readiness.state == pending) failures_.erase(retiring->id);
+  // Another client than Compose, or the engine, may have started it.
+  if (readiness.state == pending && successor->isRunning() && retiring->isRunning())
+    co_await hideName(*successor, true);
   if (readiness.state == ready) {
+    co_await hideName(*successor, false);
     // Every node must know where the successor is reached before the old container is withdrawn.
     co_await ingress_.containerPorts.settled();
     co_await ingress_.withdrawal.tellAll();
@@ -302,7 +341,9 @@ base::Task<Readiness> Rollouts::advance(std::string container) {
     c_.log.info("container replaced", {{"container", successor->id}, {"name", successor->name}});
   }
   if (readiness.state != failed) co_return readiness;
-  co_return co_await giveUp(*retiring, *successor, readiness.why);
+  readiness = co_await giveUp(*retiring, *successor, readiness.why);
+  co_await hideName(*successor, false);
+  co_return readiness;
 }
 
 // Compose sends no start for a running container, so the next `up` would report success.

@@ -35,6 +35,8 @@ class Rollouts {
 
   // Returns whether the request has been served, because the container has to keep running.
   base::Task<bool> defer(cluster::Node node, std::string container, Request request);
+  // Keeps the engine from resolving the name of a successor that is about to be started.
+  base::Task<> prepareStart(cluster::Node node, std::string container);
   // Waits until a container that was started has taken over from the retiring one, if there is any.
   base::Task<> awaitSwitch(cluster::Node node, std::string container);
   // For the image watch. The status is orchestrator::updateInterrupted after cancelUpdate().
@@ -62,6 +64,8 @@ class Rollouts {
   base::Task<std::string> servePeer(std::string body);
   base::Task<LockedSlot> lockSlot(std::string container);
   base::Task<bool> deferHere(std::string container, Request request);
+  base::Task<> prepareHere(std::string container);
+  base::Task<> hideName(const SlotMember& member, bool hides);
   base::Task<> switchHere(std::string container);
   base::Task<> cancelHere(std::string container);
   base::Task<Readiness> checkUpdate(Step step);
@@ -81,7 +85,7 @@ class Rollouts {
   orchestrator::Module& orchestrator_;
   const Notify notify_;
   base::KeyedLock locks_;
-  std::set<std::string> driven_;  // IDs of retiring containers
+  std::set<std::string> driven_;  // IDs of retiring containers, and of those with a starting name
   // The IDs of successors whose stopped predecessor starts again if they fail.
   std::set<std::string> startedAlone_;
   struct Failure {

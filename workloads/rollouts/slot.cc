@@ -42,7 +42,7 @@ Slot readSlot(std::string_view list) {
     slot.push_back({id, name, facts->state, facts->created, labels::startsFirst(own),
                     catalog::parseRetiringName(name, id),
                     catalog::parseMovingName(name).value_or(catalog::MovingName()).shortId,
-                    facts->isOnHostNetwork});
+                    facts->isOnHostNetwork, facts->hasStartingName});
   }
   return slot;
 }

@@ -24,6 +24,7 @@ struct SlotMember {
   std::optional<std::string> formerName = {};  // if it is retiring
   std::string replaces = {};  // a short ID, if drover has created it to take that container's place
   bool isOnHostNetwork = false;
+  bool hasStartingName = false;
 
   bool isRunning() const { return state == "running"; }
 };

@@ -10,8 +10,9 @@
 namespace orchestrator {
 namespace {
 
-bool isRetiringName(std::string_view name) {
-  return catalog::parseRetiringName(name, name.substr(name.rfind('.') + 1)).has_value();
+bool isNameOfRollout(std::string_view name) {
+  const std::string_view id = name.substr(name.rfind('.') + 1);
+  return catalog::parseRetiringName(name, id) || catalog::parseStartingName(name, id);
 }
 
 bool isTaskId(const labels::Part& word) {
@@ -29,10 +30,10 @@ bool isNameOfTask(std::string_view name) {
 }  // namespace
 
 base::Status checkNameOfMember(std::string_view name) {
-  if (!catalog::parseMovingName(name) && !isNameOfTask(name) && !isRetiringName(name)) return {};
+  if (!catalog::parseMovingName(name) && !isNameOfTask(name) && !isNameOfRollout(name)) return {};
   return {403,
-          "names of the forms NAME.moving.ID, NAME.retiring.ID and SERVICE.SLOT.TASK are reserved "
-          "for containers that drover creates; use another name"};
+          "names of the forms NAME.moving.ID, NAME.retiring.ID, NAME.starting.ID and "
+          "SERVICE.SLOT.TASK are reserved for containers that drover creates; use another name"};
 }
 
 }  // namespace orchestrator
