@@ -6,6 +6,7 @@
 
 #include "base/offload.h"
 #include "base/url.h"
+#include "labels/update_labels.h"
 #include "proxy/guard/joined_namespaces.h"
 #include "proxy/guard/predecessor_check.h"
 #include "proxy/http/json_body.h"
@@ -97,6 +98,10 @@ base::Task<> CreateCalls::place(Exchange& exchange, RouteMatch match) {
           rollouts::whyCannotOverlap(order.request, order.asked.policy, parts_.hasOverlayNetworks);
       !why.empty())
     throw base::ApiError(400, why);
+  for (const std::string& each : order.asked.policy.networks) {
+    if (labels::startsFirst(order.asked.policy.labels) && !parts_.networks.find(each))
+      order.asked.warnings.push_back(rollouts::whyTrafficComesEarly(each));
+  }
   if (!order.asked.policy.identity.project.empty()) {
     // A container with a bind mount runs on this node, unless a label says otherwise.
     const apps::ClusterContainers containers{parts_.nodes, parts_.index, parts_.records};

@@ -26,6 +26,7 @@ class CreateCalls {
     bool balances;
     CancelledStops& stops;
     bool hasOverlayNetworks;
+    const overlay::NetworkDirectory& networks;
   };
   explicit CreateCalls(Parts parts) : parts_(parts) {}
 

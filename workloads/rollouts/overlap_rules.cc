@@ -59,6 +59,13 @@ std::string whySharesData(const std::string& data) {
                  labels::sharedDataLabel + "=true");
 }
 
+std::string whyTrafficComesEarly(const std::string& network) {
+  return "network " + network +
+         " belongs to one engine, so its containers reach a new container "
+         "by the service's name before that is ready; remove the network, and create it again "
+         "through drover";
+}
+
 std::string whyCannotOverlap(const docker::CreateRequest& request, const labels::Policy& policy,
                              bool hasOverlayNetworks) {
   if (!labels::startsFirst(policy.labels)) return {};

@@ -17,4 +17,7 @@ std::string whyCannotOverlap(const docker::CreateRequest& request, const labels:
 // `data` completes "both would write to".
 std::string whySharesData(const std::string& data);
 
+// Returns the warning for such a container on a network whose names only the engine resolves.
+std::string whyTrafficComesEarly(const std::string& network);
+
 }  // namespace rollouts
