@@ -247,13 +247,14 @@ overlay::RuleTable relayRules(const SharedPorts& ports) {
     numbers.append(numbers.empty() ? "" : ", ").append(std::to_string(port.number));
   }
   overlay::RuleTable table{tableOf(128) + "_relay", {}, {}};
-  // The chain follows all DNAT, which may have chosen another host.
+  // The chain follows all DNAT, which may have chosen another host. Later packets find their socket
+  // by themselves, even after the source NAT of the client tunnel.
   if (!numbers.empty())
     table.rules =
         "chain prerouting {\ntype filter hook prerouting priority -90;\nip6 daddr != ::1 "
         "tcp dport { " +
-        numbers + " } fib daddr type local tproxy to [::1]:" + std::to_string(loopbackRelayPort) +
-        "\n}\n";
+        numbers + " } ct state new fib daddr type local tproxy to [::1]:" +
+        std::to_string(loopbackRelayPort) + "\n}\n";
   return table;
 }
 

@@ -11,6 +11,7 @@
 #include "base/poll.h"
 #include "base/private_file.h"
 #include "cluster/wall_clock.h"
+#include "docker/joined_ports.h"
 #include "labels/preview_label.h"
 #include "overlay/datapath/narrow_path.h"
 #include "overlay/datapath/wanted_tunnels.h"
@@ -350,6 +351,9 @@ PublishedPorts DataPath::published() const {
       bool isOnAll = each.ip.empty() || each.ip == "0.0.0.0" || each.ip == "::";
       if (isOnAll && each.protocol == "tcp") published.tcp.insert(each.port);
       if (isOnAll && each.protocol == "udp") published.udp.insert(each.port);
+      // droverd relays the IPv6 connections of such a port.
+      const std::optional<uint16_t> joined = docker::joinedPortOf(each.ip);
+      if (joined && each.protocol == "tcp") published.tcp.insert(*joined);
     }
   }
   return published;
