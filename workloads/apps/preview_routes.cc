@@ -156,7 +156,7 @@ base::Task<> removePreview(Module& m, const catalog::ApiRequest& request,
   const PreviewChange change = [&ref](PreviewSet& set) {
     Preview* own = set.find(ref);
     if (!own) throw base::ApiError(404, "stack " + set.stack + " has no preview of " + ref);
-    if (own->exists()) own->state = "removing";
+    if (own->exists()) own->beginRemoval();
     set.refreshes++;
   };
   co_await m.previews.update(id, change);

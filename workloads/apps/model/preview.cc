@@ -134,7 +134,7 @@ void planPreviews(PreviewSet& set, const std::optional<RefCommits>& refs, const 
     if (!each.exists() || each.state == "removing") continue;
     if (isWanted(each) && hasMoved(each))
       each = {each.ref, refs->at(each.ref), "waiting", "", now, each.isManual, {}, each.stackId};
-    if (!isWanted(each) || now >= each.updatedAt + set.ttl) each.state = "removing";
+    if (!isWanted(each) || now >= each.updatedAt + set.ttl) each.beginRemoval();
   }
   if (!refs || !set.isEnabled) return;
   set.error.clear();

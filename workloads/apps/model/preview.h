@@ -26,6 +26,10 @@ struct Preview {
 
   bool operator==(const Preview&) const = default;
   bool exists() const { return state != "removed"; }
+  void beginRemoval() {
+    state = "removing";
+    error.clear();
+  }
   void fields(base::Fields& f) {
     f("Ref", ref)("Commit", commit)("State", state)("Error", error)("UpdatedAt", updatedAt)(
         "Manual", isManual);
