@@ -72,6 +72,10 @@ def test_a_preview_follows_its_branch_and_goes_with_it(cluster, git):
     error = plugin.error(two, "stack", "preview", "enable", "shop", "--max=5")
     assert "remove the previews of preview/Blue_Button" in error and "--branches 'preview/*' --set HOST=" in error
 
+    git.commit("mirror", site("production"))
+    relink = "--git", git.url("mirror"), "--ca", git.ca
+    assert "would be removed with its volumes" in plugin.error(two, "stack", "deploy", "shop", *relink, timeout=180)
+
     git.commit("shop", site("bluer"))
     wait_until(lambda: answering(two, host) == "bluer", 90, what="the next commit")
     git.git("shop", "checkout", "main")

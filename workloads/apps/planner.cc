@@ -135,6 +135,10 @@ base::Task<> Planner::load(const DeployRequest& request, Draft& draft) {
   for (const auto* each : {&project.warnings, &loaded.warnings})
     draft.plan.warnings.insert(draft.plan.warnings.end(), each->begin(), each->end());
   checkVariables(request, loaded.warnings, draft);
+  if (const Stack* stored = stacks_.find(request.stack); stored && draft.stack.git) {
+    std::string why = whyRelinkRisksPreviews(site_.context.store, *stored, draft.stack.git->remote);
+    if (!why.empty()) draft.plan.needsForce.push_back(std::move(why));
+  }
   const ProjectBuilds builds =
       takeBuilds(request.stack, loaded.json, draft.content.source.buildsAll);
   co_await mounts_.map(request, project, builds.json, draft);

@@ -101,6 +101,19 @@ void confineRoutes(const Site& site, Draft& draft) {
 
 }  // namespace
 
+std::string whyRelinkRisksPreviews(const catalog::ObjectStore& store, const Stack& stack,
+                                   const GitRemote& remote) {
+  const auto hasPreviews = [&stack](const auto& each) {
+    return each.second.stack == stack.name && each.second.count() > 0;
+  };
+  if ((stack.git && stack.git->remote.url == remote.url) ||
+      std::ranges::none_of(store.list(previewsKind), hasPreviews))
+    return {};
+  return "stack " + stack.name + " has previews, and each one whose branch is not in " +
+         remote.url +
+         " would be removed with its volumes; push those branches, and deploy with --force";
+}
+
 bool isPreview(const catalog::ObjectStore& store, const std::string& stack) {
   return std::ranges::any_of(store.list(previewsKind), [&stack](const auto& each) {
     const PreviewSet& set = each.second;

@@ -9,6 +9,10 @@ namespace apps {
 
 bool isPreview(const catalog::ObjectStore& store, const std::string& stack);
 
+// Returns why the stack's previews are at risk if it follows `remote` from now on, or "".
+std::string whyRelinkRisksPreviews(const catalog::ObjectStore& store, const Stack& stack,
+                                   const GitRemote& remote);
+
 // Any user who can push a branch writes these files. Throws base::ApiError unless they pass the
 // allow-list, refer only to the preview's own objects, and have routes only for hosts of their own.
 void confinePreview(const Site& site, const StackAccess& access, Draft& draft);
