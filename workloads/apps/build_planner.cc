@@ -110,7 +110,8 @@ base::Task<BuiltImageMap> BuildPlanner::buildCommit(const DeployRequest& request
     throw base::ApiError(
         403, allowlist::refusalText(restrictions.rules,
                                     "build images, because a build can reach the host's network",
-                                    "build"));
+                                    "build") +
+                 request.hintOnRestrictedLink());
   BuildJob job;
   job.stack = request.stack;
   job.remote = draft.stack.git->remote;

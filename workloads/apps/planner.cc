@@ -60,6 +60,13 @@ void warnOfExistingVolumes(const catalog::ObjectIndex& held, std::string_view ri
   }
 }
 
+// A member who rolls back to such a revision chooses none of what the next commit is deployed with.
+bool restoresAdminsCommit(const Draft& draft) {
+  const Revision* earlier = draft.stack.find(draft.revision.rollbackTo);
+  return earlier && !earlier->isRestricted &&
+         earlier->commit.starts_with(draft.stack.git->remote.text() + "@");
+}
+
 constexpr const char* serviceImagePath = "TaskTemplate.ContainerSpec.Image";
 
 // Returns the services that the watch updates to `pinned`, a name with a tag and a digest.
@@ -179,13 +186,7 @@ base::Task<> Planner::judge(const DeployRequest& request, const StackSpecs& want
     requireAdminsLinkStays(*stored, draft.stack.git);
   draft.plan.refusals = co_await access_.refusalsOf(wanted, draft.plan.changes);
   if (!draft.plan.refusals.empty() && !request.isDryRun) {
-    const bool wasRestricted = request.git && request.git->isRestricted;
-    throw base::ApiError(
-        403, joinedRefusals(draft.plan.refusals) +
-                 (wasRestricted
-                      ? "\nthe stack's commits have the rights of a member, because a member has "
-                        "deployed it; an admin can end that by deploying it with --git again"
-                      : ""));
+    throw base::ApiError(403, joinedRefusals(draft.plan.refusals) + request.hintOnRestrictedLink());
   }
   access_.requireRoom(wanted, draft.plan.changes, encode(draft.content).size());
   draft.revision.isRestricted = true;
@@ -259,7 +260,8 @@ base::Task<> Planner::store(const DeployRequest& request, Draft& draft) {
     isNeeded = variablesOf(request.stack, stacks_.content(draft.stack.current()).source) !=
                variablesOf(request.stack, draft.content.source);
   }
-  if (request.isRestricted && draft.stack.git && (isNeeded || !request.isSync))
+  if (request.isRestricted && draft.stack.git && (isNeeded || !request.isSync) &&
+      !restoresAdminsCommit(draft))
     draft.stack.git->isRestricted = true;
   if (!site_.context.leadership.hasQuorum())
     throw base::ApiError(503, "cannot change stack " + request.stack +

@@ -45,6 +45,14 @@ struct DeployRequest {
   bool isSync = false;               // new files that change no object are no revision
   bool keepsReportedImages = false;  // those of services with io.drover.image.action=notify
   bool keepsBuiltImages = false;     // if the current revision has the same commit
+
+  // Returns a further line for a refusal, or an empty string.
+  std::string hintOnRestrictedLink() const {
+    return git && git->isRestricted
+               ? "\nthe stack's commits have the rights of a member, because a member has "
+                 "deployed it; an admin can end that by deploying it with --git again"
+               : "";
+  }
 };
 
 DeployRequest readDeployRequest(const catalog::ApiRequest& request, const api::Deploy& body);
