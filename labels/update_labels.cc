@@ -15,7 +15,7 @@ std::string_view updateLabel(const Labels& labels, const char* name) {
 void requireSecondOrMore(std::string_view value) {
   const std::optional<std::chrono::milliseconds> duration = parseDuration(value);
   if (!duration || *duration < std::chrono::seconds(1))
-    throw BadValue{0, shown(value) + " is not a duration of at least 1s, such as 5m"};
+    throw BadValue{0, shown(value) + " is not a duration of at least 1s, such as 5m or 24h"};
 }
 
 void warnUnlessUpdated(Reading& reading) {
