@@ -340,7 +340,7 @@ def test_a_stack_follows_its_image_or_only_tells_of_it(cluster, tmp_path):
         remove_all(one)
 
 
-def test_a_new_image_in_a_stack_changes_no_other_service_after_a_failure(cluster, tmp_path):
+def test_a_stack_is_rolled_back_from_an_image_that_fails(cluster, tmp_path):
     one = cluster[0]
     images = {each: f"{one.host.address}:5000/trio-{each}:1" for each in ("web", "api", "mail")}
     for image in images.values():
@@ -358,14 +358,14 @@ def test_a_new_image_in_a_stack_changes_no_other_service_after_a_failure(cluster
 
     try:
         plugin.run(one, "stack", "deploy", "trio", cwd=tmp_path, timeout=180)
-        pushed("web", "broken", 2, "failed")
-        pushed("api", "new", 3, "deployed")
+        pushed("web", "broken", 3, "deployed")
+        pushed("api", "new", 4, "deployed")
         assert [run_in(one, "trio_" + each, "cat /built") for each in images] == ["old", "new", "old"]
 
-        pushed("mail", "broken", 4, "failed")
-        push(one, images["api"], "newer")
-        wait_until(lambda: any("service trio_mail has not completed" in each.log() for each in cluster), 30)
-        pushed("mail", "new", 6, "deployed")
+        pushed("mail", "broken", 6, "deployed")
+        assert run_in(one, "trio_mail", "cat /built") == "old"
+        pushed("api", "newer", 7, "deployed")
+        pushed("mail", "new", 8, "deployed")
         assert [run_in(one, "trio_" + each, "cat /built") for each in images] == ["old", "newer", "new"]
     finally:
         remove_all(one)

@@ -1,5 +1,7 @@
 #include "workloads/apps/deployer.h"
 
+#include <algorithm>
+
 #include "base/wall_clock.h"
 #include "workloads/apps/model/data_changes.h"
 #include "workloads/apps/sources.h"
@@ -12,6 +14,20 @@ constexpr base::milliseconds convergencePoll(200), applyAgainAfter(1000);
 constexpr int applyAttempts = 3;
 // A deploy stores its content before the revision that refers to it.
 constexpr std::chrono::minutes orphansStayFor(10);
+
+// No user watches a revision of the image watch. A job may have migrated data that the earlier
+// images cannot read, so only the user can choose a rollback after one.
+bool needsRollback(const Stacks& stacks, const Stack& stack) {
+  const Revision& failed = stack.current();
+  if (failed.rollbackTo || !stack.lastGood()) return false;
+  const auto isJob = [&stacks](const std::string& name) {
+    const services::Service* service = stacks.service(name);
+    return service && services::isJob(service->asked.mode);
+  };
+  return failed.rollsBackOnFailure ||
+         (failed.author == imageWatchAuthor && stack.lastGood()->number + 1 == failed.number &&
+          std::ranges::none_of(failed.changed, isJob));
+}
 
 }  // namespace
 
@@ -201,9 +217,7 @@ base::Task<> Deployer::finish(const Stack& stack, std::string error) {
         error.empty() ? Revision::State::deployed : Revision::State::failed;
     now.revisions.back().error = error;
     now.revisions.back().warnings = warnings;
-    if (error.empty() || !revision.rollsBackOnFailure || revision.rollbackTo || !now.lastGood() ||
-        !hasServices)
-      return true;
+    if (error.empty() || !hasServices || !needsRollback(stacks_, now)) return true;
     // The rollback hides the revision's error, and the commit is not deployed again.
     if (now.git && revision.commit != now.lastGood()->commit &&
         revision.commit.ends_with("@" + now.git->commit))
@@ -212,7 +226,7 @@ base::Task<> Deployer::finish(const Stack& stack, std::string error) {
     back.author = revision.author;
     back.isRestricted = revision.isRestricted;
     back.message = "revision " + std::to_string(revision.number) + " failed";
-    back.rollsBackOnFailure = true;
+    back.rollsBackOnFailure = revision.rollsBackOnFailure;
     // The files of the failed revision may be why it has failed.
     for (const auto& each : volumes) back.removes.push_back(each.first);
     now.add(std::move(back));
