@@ -138,6 +138,22 @@ def test_the_name_means_the_old_container_until_the_new_one_is_ready(cluster, co
     assert containers(one) == ["shop", "shop-client-1"]
 
 
+def test_a_container_whose_route_cannot_be_served_does_not_take_over(one, compose, tmp_path):
+    file = SHOP.partition("      io.drover.lb")[0] + """      traefik.enable: "true"
+      traefik.http.routers.shop.rule: Host(`shop.example`)
+      traefik.http.services.shop.loadbalancer.server.port: 80
+"""
+    write(tmp_path, {"compose.yaml": file})
+    assert compose(one, "up", "--wait", VERSION="1").returncode == 0
+    wait_until(lambda: answering(one, "shop.example") == "1", 30)
+    write(tmp_path, {"compose.yaml": file + """      traefik.http.routers.shop.middlewares: typo
+      io.drover.update.deadline: 8s
+"""})
+    failed = compose(one, "up", "--detach", VERSION="2")
+    assert failed.returncode == 1 and b"would lose a route" in failed.stderr
+    assert answering(one, "shop.example") == "1"
+
+
 def test_a_healthy_container_that_listens_only_on_loopback_does_not_take_over(one, compose, tmp_path):
     write(tmp_path, {"compose.yaml": SHOP + "      io.drover.update.deadline: 8s\n"})
     assert compose(one, "up", "--wait", VERSION="1").returncode == 0

@@ -159,13 +159,6 @@ std::string replacementOf(const std::string& service, const labels::Routes& rout
   return {};
 }
 
-bool isBeingServed(const labels::Router& router, const ingress::Balancer& balancer) {
-  return std::ranges::any_of(balancer.routeStatuses(), [&](const ingress::RouteStatus& each) {
-    return each.name.substr(0, each.name.find('@')) == router.name &&
-           each.state <= ingress::RouteStatus::State::degraded;
-  });
-}
-
 // Returns why the routers of other applications could not be served beside these services.
 std::vector<std::string> whyOthersFail(const ingress::AllServed& stack, labels::Routes foreign,
                                        const std::vector<ingress::Entry>& entries) {
@@ -244,7 +237,7 @@ std::vector<std::string> routesLostInChange(const StackSpecs& live, const StackS
     const RoutesInContext later(replacement, after, foreign, balancer.entries());
     for (const labels::Router& router : earlier.own.routers) {
       const std::string loss = whatRouterLoses(router, earlier, later);
-      if (!loss.empty() && isBeingServed(router, balancer))
+      if (!loss.empty() && balancer.isServing(router.name))
         problems.insert(("service " + replacement).append(" would lose ").append(loss) +
                         "; correct the label");
     }

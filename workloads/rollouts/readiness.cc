@@ -17,6 +17,8 @@ namespace rollouts {
 namespace {
 
 constexpr std::chrono::seconds steadyWithoutCheck(5);
+// Another container of the same `docker compose up` may define a middleware that a route names.
+constexpr std::chrono::seconds routesCompleteWithin(30);
 
 // Whether each published or routed TCP port of a container accepts connections.
 using OpenPorts = std::map<uint16_t, bool>;
@@ -68,8 +70,8 @@ std::string healthOf(const catalog::ContainerIndex& index, const std::string& id
 
 }  // namespace
 
-base::Task<Readiness> checkReadiness(catalog::Context& c, std::string container,
-                                     std::string predecessor) {
+base::Task<Readiness> checkReadiness(catalog::Context& c, const ingress::Balancer& balancer,
+                                     std::string container, std::string predecessor) {
   using enum Readiness::State;
   const cluster::Node here = catalog::NodeClient::here();
   const catalog::NodeReply found = co_await c.nodeClient.inspect(here, container);
@@ -103,8 +105,11 @@ base::Task<Readiness> checkReadiness(catalog::Context& c, std::string container,
     const bool isStopped =
         !base::isTrue(base::child(base::parseJson(earlier.body), "State"), "Running");
     const uint16_t port = missingPort(now, before, isStopped);
-    if (port == 0) co_return Readiness{ready};
-    why = "accepts no connections on port " + std::to_string(port);
+    const std::string lostRoute = port == 0 ? balancer.whyRouteWouldEnd(container) : "";
+    if (port == 0 && lostRoute.empty()) co_return Readiness{ready};
+    why = port == 0 ? "would lose a route (" + lostRoute + ")"
+                    : "accepts no connections on port " + std::to_string(port);
+    if (port == 0 && age >= routesCompleteWithin) co_return Readiness{failed, why};
   }
   if (base::number(json, "RestartCount") > 0)
     co_return Readiness{failed, "exited and was restarted"};

@@ -5,6 +5,7 @@
 #include <string>
 
 #include "cluster/catalog/context.h"
+#include "ingress/balancer.h"
 
 namespace rollouts {
 
@@ -18,7 +19,7 @@ struct Readiness {
 // seconds, and accept connections on those of its published and routed TCP ports on which its
 // predecessor does. One that has failed can still become ready. Throws base::ApiError if the engine
 // does not respond. `c` must outlive the task.
-base::Task<Readiness> checkReadiness(catalog::Context& c, std::string container,
-                                     std::string predecessor);
+base::Task<Readiness> checkReadiness(catalog::Context& c, const ingress::Balancer& balancer,
+                                     std::string container, std::string predecessor);
 
 }  // namespace rollouts

@@ -267,7 +267,8 @@ base::Task<> Rollouts::cancelHere(std::string container) {
 }
 
 base::Task<Readiness> Rollouts::checkUpdate(Step step) {
-  const Readiness readiness = co_await checkReadiness(c_, step.container, step.predecessor);
+  const Readiness readiness =
+      co_await checkReadiness(c_, ingress_.balancer, step.container, step.predecessor);
   if (readiness.state == Readiness::State::ready) decide(step.container, Outcome::takesOver);
   const auto known = outcomes_.find(step.container);
   if (known == outcomes_.end() || known->second.first != Outcome::canceled) co_return readiness;
@@ -327,7 +328,7 @@ base::Task<Readiness> Rollouts::advance(std::string container) {
   if (!retiring) co_return Readiness{ready};
   if (!successor) co_return co_await settleOrphan(*retiring, slot.identity);
 
-  Readiness readiness = co_await checkReadiness(c_, successor->id, retiring->id);
+  Readiness readiness = co_await checkReadiness(c_, ingress_.balancer, successor->id, retiring->id);
   if (readiness.state == pending) failures_.erase(retiring->id);
   // Another client than Compose, or the engine, may have started it.
   if (readiness.state == pending && successor->isRunning() && retiring->isRunning())
