@@ -764,6 +764,21 @@ def test_a_members_variable_selects_no_file_of_an_admins_repository(one, member,
         assert plan(member, "site", {"Variables": {"OTHER": "1"}}).status == 200
 
 
+def test_a_members_rollback_leaves_an_admins_git_link_its_rights(one, member, tmp_path):
+    def files(more):
+        return {"compose.yaml": f"services: {{app: {{{SLEEPER}, {more}}}}}"}
+
+    with git_server(one.host, tmp_path) as git:
+        git.commit("site", files("hostname: first"))
+        deploy(one, "site", "--git", git.url("site"), "--ca", git.ca, "--poll=off")
+        git.commit("site", files("hostname: second"))
+        plugin.run(one, "stack", "sync", "site", timeout=120)
+        plugin.run(member, "stack", "rollback", "site", timeout=120)
+        git.commit("site", files("cap_add: [SYS_ADMIN]"))
+        plugin.run(one, "stack", "sync", "site", timeout=120)
+        assert "SYS_ADMIN" in one.docker("service", "inspect", "site_app")
+
+
 def test_an_admins_git_link_keeps_its_token_and_its_rights(one, member, tmp_path):
     token = one.docker("secret", "create", "token", "-", input=b"t")
     with git_server(one.host, tmp_path) as git:
