@@ -134,6 +134,8 @@ base::Task<> GitSync::syncNewCommit(std::string name) {
   request.git = stack.git;
   request.git->error.clear();
   std::string commit = stack.git->commit, error;
+  // CI calls when an image is ready, and an earlier call may have deployed its commit without it.
+  const bool awaitsImages = isRequested && stack.git->poll.count() == 0 && stack.canRepeatCommit();
   bool isDeploying = false;
   try {
     const Git::Head head = co_await git_.resolve(stack.git->remote);
@@ -141,9 +143,6 @@ base::Task<> GitSync::syncNewCommit(std::string name) {
     if (const std::optional<StackBuild> build = builds_.runningOf(name);
         build && (build->commit == head.commit || build->source != stack.git->remote.text()))
       co_return;
-    // CI calls when an image is ready, and an earlier call may have deployed its commit without it.
-    const bool awaitsImages =
-        isRequested && stack.git->poll.count() == 0 && stack.canRepeatCommit();
     if (head.commit != commit || awaitsImages) {
       request.git->commit = head.commit;
       request.keepsBuiltImages = head.commit == commit;
@@ -166,6 +165,10 @@ base::Task<> GitSync::syncNewCommit(std::string name) {
     if (failure.status() < 500 && isDeploying) {
       commit = request.git->commit;
       error = GitLink::errorPrefix(commit) + error;
+    } else if (stack.git->hasErrorOfCommit()) {
+      // The next sync that reaches the server would clear this error, and skip the failed commit.
+      if (awaitsImages && !stack.current().commit.ends_with("@" + commit)) commit.clear();
+      if (!isDeploying && stack.git->poll.count() > 0) co_return;
     }
   }
   if (error != stack.git->error) co_await recordResult(stack, commit, error);
