@@ -294,16 +294,6 @@ bool Balancer::isServing(const std::string& router) const {
   });
 }
 
-std::string Balancer::whyRouteWouldEnd(const std::string& container) const {
-  const auto known = containers_.known().find(container);
-  if (known == containers_.known().end()) return {};
-  labels::Routes routes = known->second.routes;
-  std::erase_if(routes.routers, [this](const auto& each) { return !isServing(each.name); });
-  const std::vector<std::string> reasons =
-      whyNotServed(routes, containers_.known(), entries_, containers_.published());
-  return reasons.empty() ? "" : reasons.front();
-}
-
 std::string Balancer::rivalOf(const labels::Routes& routes,
                               const std::function<bool(const std::string& workload)>& isOwn,
                               bool isShared) const {

@@ -99,8 +99,6 @@ class Balancer {
   std::vector<std::string> warningsFor(const labels::Routes& routes) const;
   // Returns whether a router of this name has servers now.
   bool isServing(const std::string& router) const;
-  // Returns why a router that is served now could not be with this container's labels, or "".
-  std::string whyRouteWouldEnd(const std::string& container) const;
   // See route_rivals.h. Returns an empty string if another proxy has one of the entrypoints' ports.
   std::string rivalOf(const labels::Routes& routes,
                       const std::function<bool(const std::string& workload)>& isOwn,

@@ -138,20 +138,26 @@ def test_the_name_means_the_old_container_until_the_new_one_is_ready(cluster, co
     assert containers(one) == ["shop", "shop-client-1"]
 
 
-def test_a_container_whose_route_cannot_be_served_does_not_take_over(one, compose, tmp_path):
+@pytest.mark.parametrize("right, wrong", [("middlewares: local", "middlewares: locl"), ("shop.rule", "shop.rul"),
+                                          ("shop.middlewares", "shop.middleware")])
+def test_a_container_that_would_lose_its_route_or_its_guard_does_not_take_over(one, compose, tmp_path, right, wrong):
     file = SHOP.partition("      io.drover.lb")[0] + """      traefik.enable: "true"
       traefik.http.routers.shop.rule: Host(`shop.example`)
+      traefik.http.routers.shop.middlewares: local
+      traefik.http.middlewares.local.ipallowlist.sourcerange: 0.0.0.0/0
       traefik.http.services.shop.loadbalancer.server.port: 80
+      io.drover.update.deadline: 8s
 """
     write(tmp_path, {"compose.yaml": file})
     assert compose(one, "up", "--wait", VERSION="1").returncode == 0
     wait_until(lambda: answering(one, "shop.example") == "1", 30)
-    write(tmp_path, {"compose.yaml": file + """      traefik.http.routers.shop.middlewares: typo
-      io.drover.update.deadline: 8s
-"""})
+    write(tmp_path, {"compose.yaml": file.replace(right, wrong)})
     failed = compose(one, "up", "--detach", VERSION="2")
-    assert failed.returncode == 1 and b"would lose a route" in failed.stderr
+    assert failed.returncode == 1 and b"would lose" in failed.stderr
     assert answering(one, "shop.example") == "1"
+    write(tmp_path, {"compose.yaml": file.replace("routers.shop", "routers.renamed")})
+    assert compose(one, "up", "--detach", VERSION="3").returncode == 0
+    wait_until(lambda: answering(one, "shop.example") == "3", 30)
 
 
 def test_a_healthy_container_that_listens_only_on_loopback_does_not_take_over(one, compose, tmp_path):

@@ -222,6 +222,29 @@ std::vector<std::string> withWayOut(const std::set<std::string>& problems) {
 
 }  // namespace
 
+std::string routeLostBySuccessor(const std::string& container, const docker::CreateRequest& spec,
+                                 const ingress::Balancer& balancer) {
+  const auto known = balancer.containers().find(container);
+  if (known == balancer.containers().end() || known->second.routes.routers.empty()) return {};
+  const ingress::Served& old = known->second;
+  ingress::AllServed before, after;
+  before[old.name].routes = old.routes;
+  try {
+    after[old.name].routes = labels::routesOf(labels::routeSource(spec, old.name));
+  } catch (const labels::Problem& problem) {
+    after[old.name].routes.warnings.push_back(problem.message());
+  }
+  const labels::Routes foreign =
+      balancer.runningRoutesOf([&old](const std::string& name) { return name != old.workload; });
+  const RoutesInContext earlier(old.name, before, foreign, balancer.entries());
+  const RoutesInContext later(old.name, after, foreign, balancer.entries());
+  for (const labels::Router& router : earlier.own.routers) {
+    std::string loss = whatRouterLoses(router, earlier, later);
+    if (!loss.empty() && balancer.isServing(router.name)) return loss;
+  }
+  return {};
+}
+
 std::vector<std::string> routesLostInChange(const StackSpecs& live, const StackSpecs& wanted,
                                             const ingress::Balancer& balancer) {
   const ingress::AllServed before = routedServices(live), after = routedServices(wanted);

@@ -1,6 +1,7 @@
 #pragma once
 
-// Compares the routes of a stack's services with each other, and with those of the running stack.
+// Compares the routes of a stack's services with each other, and with those of the running stack;
+// and the routes of a Compose container with those of its successor.
 
 #include "ingress/balancer.h"
 #include "workloads/apps/model/specs.h"
@@ -12,5 +13,10 @@ namespace apps {
 // that are being served count. If the stack gives such a port up, all routes of the cluster do.
 std::vector<std::string> routesLostInChange(const StackSpecs& live, const StackSpecs& wanted,
                                             const ingress::Balancer& balancer);
+
+// Returns what a served route of this container would lose if a container with `spec` took its
+// place, or an empty string.
+std::string routeLostBySuccessor(const std::string& container, const docker::CreateRequest& spec,
+                                 const ingress::Balancer& balancer);
 
 }  // namespace apps

@@ -12,6 +12,7 @@
 #include "ingress/routing/backend_probe.h"
 #include "labels/decode.h"
 #include "labels/update_labels.h"
+#include "workloads/apps/route_changes.h"
 
 namespace rollouts {
 namespace {
@@ -105,11 +106,13 @@ base::Task<Readiness> checkReadiness(catalog::Context& c, const ingress::Balance
     const bool isStopped =
         !base::isTrue(base::child(base::parseJson(earlier.body), "State"), "Running");
     const uint16_t port = missingPort(now, before, isStopped);
-    const std::string lostRoute = port == 0 ? balancer.whyRouteWouldEnd(container) : "";
-    if (port == 0 && lostRoute.empty()) co_return Readiness{ready};
-    why = port == 0 ? "would lose a route (" + lostRoute + ")"
-                    : "accepts no connections on port " + std::to_string(port);
-    if (port == 0 && age >= routesCompleteWithin) co_return Readiness{failed, why};
+    const std::string loss = apps::routeLostBySuccessor(
+        predecessor, docker::CreateRequest(catalog::specOf(container, found.body).value_or("{}")),
+        balancer);
+    if (port == 0 && loss.empty()) co_return Readiness{ready};
+    why = loss.empty() ? "accepts no connections on port " + std::to_string(port)
+                       : "would lose " + loss;
+    if (!loss.empty() && age >= routesCompleteWithin) co_return Readiness{failed, why};
   }
   if (base::number(json, "RestartCount") > 0)
     co_return Readiness{failed, "exited and was restarted"};
