@@ -74,7 +74,12 @@ std::optional<Deployer::Step> Deployer::stepWhileConverging(const Stack& stack) 
   Stacks::ReadyTimes& lastReady = lastReady_[stack.name];
   for (const services::Service* each : kept)
     lastReady.try_emplace(each->asked.name, base::wallTime());
-  const std::vector<ServiceProgress> progress = stacks_.progress(stack.name, kept, lastReady);
+  std::vector<ServiceProgress> progress = stacks_.progress(stack.name, kept, lastReady);
+  // The watch would otherwise undo a good image because of another service that is failing.
+  if (const Revision& now = stack.current(); now.author == imageWatchAuthor && !now.changed.empty())
+    std::erase_if(progress, [&now](const ServiceProgress& each) {
+      return std::ranges::count(now.changed, each.name) == 0;
+    });
   for (const ServiceProgress& each : progress) {
     if (each.state == ServiceProgress::State::ready) lastReady[each.name] = base::wallTime();
   }
