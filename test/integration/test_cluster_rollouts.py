@@ -393,6 +393,35 @@ def test_a_stack_is_rolled_back_from_an_image_that_fails(cluster, tmp_path):
         remove_all(one)
 
 
+def test_the_watch_keeps_a_good_image_beside_a_failing_service_and_can_leave_a_bare_tag(cluster, tmp_path):
+    one = cluster[0]
+    image = f"{one.host.address}:5000/bare:1"
+    push(one, image, "old")
+    write(tmp_path, {"ok/file": "", "compose.yaml": f"""services:
+  web: {{image: '{image}', init: true, command: sh -c 'grep -v broken /built && sleep 1d',
+        labels: [io.drover.image.watch=20s], deploy: {{update_config: {{monitor: 4s}}}}}}
+  worker: {{image: busybox, init: true, command: sh -c 'while test -e /ok/file; do sleep 1; done; exit 1',
+           volumes: ["{tmp_path}/ok:/ok:ro"], deploy: {QUICK}}}"""})
+
+    def await_revision(*revision):
+        wait_until(lambda: tuple(stack(one, "bare")[each] for each in ("Revision", "State")) == revision, 150,
+                   what=lambda: plugin.drover(one, "stack", "history", "bare"))
+        return run_in(one, "bare_web", "cat /built")
+
+    try:
+        plugin.run(one, "stack", "deploy", "bare", "--resolve-image=never", cwd=tmp_path, timeout=180)
+        push(one, image, "broken")
+        # The running image is pinned, the new one fails, and the stack is rolled back.
+        assert await_revision(4, "deployed") == "old"
+        (tmp_path / "ok/file").unlink()
+        push(one, image, "new")
+        wait_until(lambda: len(plugin.drover(one, "stack", "history", "bare").split("deployed")) == 5, 150,
+                   what=lambda: plugin.drover(one, "stack", "history", "bare"))
+        assert stack(one, "bare")["Revision"] == 5 and run_in(one, "bare_web", "cat /built") == "new"
+    finally:
+        remove_all(one)
+
+
 def test_a_commit_does_not_install_an_image_that_is_only_reported(lab, one, tmp_path):
     image = f"{one.host.address}:5000/reported:1"
     push(one, image, "old")

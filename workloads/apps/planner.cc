@@ -4,6 +4,7 @@
 #include <set>
 
 #include "base/sandbox.h"
+#include "cluster/catalog/repo_digest.h"
 #include "docker/project_search.h"
 #include "labels/update_labels.h"
 #include "workloads/apps/model/json_edit.h"
@@ -101,6 +102,20 @@ void keepLiveImages(const Stacks& stacks, const std::vector<std::string>& update
     const std::string running = plainText(JsonEdit(live->spec)[serviceImagePath]);
     spec = JsonEdit(spec).setText(serviceImagePath, running).text();
   }
+}
+
+// Returns the tag that the service names, with the digest that its tasks run. Returns an empty
+// string if it names a digest already, or if none is known.
+std::string pinOfRunningImage(const Site& site, const services::Service& service) {
+  const std::string tag = plainText(JsonEdit(service.spec)[serviceImagePath]);
+  if (tag.find('@') != tag.npos) return {};
+  for (const auto& [id, task] : site.services.directory.tasksOf(service.id)) {
+    const catalog::ContainerIndex::Entry* entry = site.context.index.find(task.container).entry;
+    if (!entry || !isLive(task)) continue;
+    const std::string name = catalog::repoDigestOf(site.context.records, entry->second, tag);
+    if (!name.empty()) return tag + name.substr(name.find('@'));
+  }
+  return {};
 }
 
 }  // namespace
@@ -405,6 +420,13 @@ base::Task<bool> Planner::updateImage(std::string name, std::string image) {
   // One revision keeps the order of depends_on, and a failure or a rollback concerns all of them.
   std::vector<std::string> updated = servicesFollowing(image, draft.content.specs);
   if (updated.empty()) co_return true;
+  // A rollback to a bare tag would pull the image that has failed.
+  const std::string running = hasOwnFailure ? "" : pinOfRunningImage(site_, *service);
+  const bool pinsFirst = !running.empty() && running != image;
+  if (pinsFirst) {
+    image = running;
+    request.message = "pin " + image + " for ";
+  }
   request.message += base::joined(updated);
   if (hasOwnFailure) keepLiveImages(stacks_, updated, draft.content.specs);
   draft.revision.commit = current.commit;
@@ -421,6 +443,8 @@ base::Task<bool> Planner::updateImage(std::string name, std::string image) {
   } catch (const base::ApiError& error) {
     throw base::ApiError(error.status(), draft.redaction.apply(error.what()));
   }
+  if (pinsFirst)
+    throw base::ApiError(503, "the running image is pinned first, and the next check continues");
   co_return true;
 }
 

@@ -5,9 +5,9 @@
 
 #include "cluster/catalog/container_spec.h"
 #include "cluster/catalog/held_claim.h"
-#include "cluster/catalog/image_record.h"
 #include "cluster/catalog/moving_name.h"
 #include "cluster/catalog/offline_lists.h"
+#include "cluster/catalog/repo_digest.h"
 #include "cluster/catalog/witnesses.h"
 #include "docker/asked_image.h"
 #include "docker/image_reference.h"
@@ -41,17 +41,11 @@ const std::string& holderOf(const Healed& healed, const std::string& lost) {
 std::string watchedImageOf(const cluster::Records& records,
                            const catalog::ContainerIndex::Container& container,
                            const std::string& asked) {
-  const cluster::Record* record =
-      records.find(container.owner, std::string(catalog::imageKind.prefix) + container.imageId);
-  if (!record || !catalog::findLabel(container.labels, labels::imageWatchLabel)) return {};
-  const catalog::ImageFacts facts =
-      catalog::imageFacts(record->value).value_or(catalog::ImageFacts());
-  const std::string repository = docker::imageRepository(docker::listedImageName(asked));
-  for (const std::string& each : facts.names) {
-    if (each.starts_with(repository + "@")) return each;
-  }
+  if (!catalog::findLabel(container.labels, labels::imageWatchLabel)) return {};
+  if (std::string known = catalog::repoDigestOf(records, container, asked); !known.empty())
+    return known;
   // The containerd store drops the name of an image whose tag has moved, and its ID is its digest.
-  return repository + "@" + container.imageId;
+  return docker::imageRepository(docker::listedImageName(asked)) + "@" + container.imageId;
 }
 
 bool waitsForName(const catalog::ContainerIndex::Container& container) {
