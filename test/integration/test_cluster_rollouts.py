@@ -501,6 +501,21 @@ def test_a_failed_migration_holds_back_the_stack_and_does_not_run_again(cluster,
         remove_all(one)
 
 
+def test_the_watch_does_not_roll_back_after_a_step(one, tmp_path):
+    image = f"{one.host.address}:5000/stepped:1"
+    push(one, image, "old")
+    common = f"image: '{image}', init: true, labels: [io.drover.image.watch=1s]"
+    write(tmp_path, {"compose.yaml": f"""services:
+  migrate: {{{common}, command: 'true', restart: 'no'}}
+  web: {{{common}, command: sh -c 'grep -v broken /built && sleep 1d', deploy: {{update_config: {{monitor: 4s}}}}}}"""})
+    try:
+        plugin.run(one, "stack", "deploy", "app", cwd=tmp_path, timeout=180)
+        push(one, image, "broken")
+        wait_until(lambda: [stack(one, "app")[each] for each in ("Revision", "State")] == [2, "failed"], 90)
+    finally:
+        remove_all(one)
+
+
 def test_a_service_whose_file_names_a_digest_is_not_watched(one, tmp_path):
     name = f"{one.host.address}:5000/by-digest"
     push(one, name + ":latest", "old")

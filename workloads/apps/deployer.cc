@@ -20,13 +20,15 @@ constexpr std::chrono::minutes orphansStayFor(10);
 bool needsRollback(const Stacks& stacks, const Stack& stack) {
   const Revision& failed = stack.current();
   if (failed.rollbackTo || !stack.lastGood()) return false;
-  const auto isJob = [&stacks](const std::string& name) {
+  const auto runsOnce = [&stacks](const std::string& name) {
     const services::Service* service = stacks.service(name);
-    return service && services::isJob(service->asked.mode);
+    return service && (services::isJob(service->asked.mode) || service->asked.isStep);
   };
-  return failed.rollsBackOnFailure ||
-         (failed.author == imageWatchAuthor && stack.lastGood()->number + 1 == failed.number &&
-          std::ranges::none_of(failed.changed, isJob));
+  const auto canBeUndone = [&](const Revision& each) {
+    return each.number <= stack.lastGood()->number ||
+           (each.author == imageWatchAuthor && std::ranges::none_of(each.changed, runsOnce));
+  };
+  return failed.rollsBackOnFailure || std::ranges::all_of(stack.revisions, canBeUndone);
 }
 
 }  // namespace
