@@ -775,6 +775,7 @@ def test_a_members_rollback_leaves_an_admins_git_link_its_rights(one, member, tm
         plugin.run(one, "stack", "sync", "site", timeout=120)
         plugin.run(member, "stack", "rollback", "site", timeout=120)
         git.commit("site", files("cap_add: [SYS_ADMIN]"))
+        one.docker("tag", "busybox:latest", "busybox:latest")  # A protected service needs an admin's image.
         plugin.run(one, "stack", "sync", "site", timeout=120)
         assert "SYS_ADMIN" in one.docker("service", "inspect", "site_app")
 
