@@ -156,6 +156,9 @@ base::Task<> GitSync::syncNewCommit(std::string name) {
             {{"stack", name}, {"commit", head.commit}, {"warning", withoutVariableName(each)}});
       co_return;
     }
+    if (isRequested && stack.git->poll.count() == 0)
+      site_.context.log.warn("a webhook deploys no new image while a rollback holds",
+                             {{"stack", name}});
     // An error that names the commit stays until the next one.
     if (stack.git->hasErrorOfCommit()) co_return;
   } catch (const base::ApiError& failure) {

@@ -122,6 +122,8 @@ Test(stack, a_commit_is_not_repeated_after_its_rollback) {
   };
   stack.git->commit = "good";
   cr_expect(add("user", "good"));
+  cr_expect_not(add(imageWatchAuthor, "good", 1), "the tag has an image that has failed");
+  cr_expect(add(imageWatchAuthor, "good"));
   cr_expect_not(add("user", "good", 1), "to an earlier image of the same commit");
   cr_expect_not(add(imageWatchAuthor, "good"));
   stack.git->commit = "bad";

@@ -148,9 +148,9 @@ bool Stack::canRepeatCommit() const {
   if (!hasCommit(current()))
     return git->hasErrorOfCommit() && std::ranges::none_of(revisions, hasCommit);
   const auto last = std::find_if(revisions.rbegin(), revisions.rend(), [](const Revision& each) {
-    return each.author != imageWatchAuthor || each.rollbackTo != 0;
+    return each.author != imageWatchAuthor;
   });
-  return last == revisions.rend() || last->rollbackTo == 0;
+  return current().rollbackTo == 0 && (last == revisions.rend() || last->rollbackTo == 0);
 }
 
 std::string Stack::authFor(std::string_view image) const {
