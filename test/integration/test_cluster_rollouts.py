@@ -399,7 +399,8 @@ def test_the_watch_keeps_a_good_image_beside_a_failing_service_and_can_leave_a_b
     push(one, image, "old")
     write(tmp_path, {"ok/file": "", "compose.yaml": f"""services:
   web: {{image: '{image}', init: true, command: sh -c 'grep -v broken /built && sleep 1d',
-        labels: [io.drover.image.watch=20s], deploy: {{update_config: {{monitor: 4s}}}}}}
+        labels: [io.drover.image.watch=20s],
+        deploy: {{update_config: {{monitor: 4s}}, placement: {{constraints: [node.hostname=={one.name}]}}}}}}
   worker: {{image: busybox, init: true, command: sh -c 'while test -e /ok/file; do sleep 1; done; exit 1',
            volumes: ["{tmp_path}/ok:/ok:ro"], deploy: {QUICK}}}"""})
 
