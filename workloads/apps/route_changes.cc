@@ -223,6 +223,7 @@ std::vector<std::string> withWayOut(const std::set<std::string>& problems) {
 }  // namespace
 
 std::string routeLostBySuccessor(const std::string& container, const docker::CreateRequest& spec,
+                                 const std::vector<std::string>& replicas,
                                  const ingress::Balancer& balancer) {
   const auto known = balancer.containers().find(container);
   if (known == balancer.containers().end() || known->second.routes.routers.empty()) return {};
@@ -234,8 +235,13 @@ std::string routeLostBySuccessor(const std::string& container, const docker::Cre
   } catch (const labels::Problem& problem) {
     after[old.name].routes.warnings.push_back(problem.message());
   }
+  std::set<std::string> replaced{old.workload};
+  for (const std::string& each : replicas) {
+    if (balancer.containers().contains(each))
+      replaced.insert(balancer.containers().at(each).workload);
+  }
   const labels::Routes foreign =
-      balancer.runningRoutesOf([&old](const std::string& name) { return name != old.workload; });
+      balancer.runningRoutesOf([&replaced](const auto& name) { return !replaced.contains(name); });
   const RoutesInContext earlier(old.name, before, foreign, balancer.entries());
   const RoutesInContext later(old.name, after, foreign, balancer.entries());
   for (const labels::Router& router : earlier.own.routers) {

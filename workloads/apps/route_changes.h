@@ -15,8 +15,9 @@ std::vector<std::string> routesLostInChange(const StackSpecs& live, const StackS
                                             const ingress::Balancer& balancer);
 
 // Returns what a served route of this container would lose if a container with `spec` took its
-// place, or an empty string.
+// place, or an empty string. The definitions of `replicas`, which are IDs, will go too.
 std::string routeLostBySuccessor(const std::string& container, const docker::CreateRequest& spec,
+                                 const std::vector<std::string>& replicas,
                                  const ingress::Balancer& balancer);
 
 }  // namespace apps

@@ -69,6 +69,23 @@ std::string healthOf(const catalog::ContainerIndex& index, const std::string& id
   return entry && !entry->second.health.empty() ? entry->second.health : "starting";
 }
 
+// Returns the IDs of the containers of the Compose service that has these labels.
+std::vector<std::string> replicasOf(const catalog::Context& c, const labels::Labels& own) {
+  const auto hasSame = [&own](const catalog::ContainerFacts& facts, const char* key) {
+    const std::string* value = catalog::findLabel(facts.labels, key);
+    return value && own.contains(key) && *value == own.at(key);
+  };
+  std::vector<std::string> ids;
+  for (const cluster::Node& node : c.nodes.nodes()) {
+    for (const auto& [id, entry] : c.index.of(node.id)) {
+      if (hasSame(entry->second, "com.docker.compose.service") &&
+          hasSame(entry->second, "com.docker.compose.project"))
+        ids.push_back(entry->first);
+    }
+  }
+  return ids;
+}
+
 }  // namespace
 
 base::Task<Readiness> checkReadiness(catalog::Context& c, const ingress::Balancer& balancer,
@@ -108,7 +125,7 @@ base::Task<Readiness> checkReadiness(catalog::Context& c, const ingress::Balance
     const uint16_t port = missingPort(now, before, isStopped);
     const std::string loss = apps::routeLostBySuccessor(
         predecessor, docker::CreateRequest(catalog::specOf(container, found.body).value_or("{}")),
-        balancer);
+        replicasOf(c, own), balancer);
     if (port == 0 && loss.empty()) co_return Readiness{ready};
     why = loss.empty() ? "accepts no connections on port " + std::to_string(port)
                        : "would lose " + loss;
