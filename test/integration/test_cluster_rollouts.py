@@ -160,6 +160,15 @@ def test_a_container_that_would_lose_its_route_or_its_guard_does_not_take_over(o
     wait_until(lambda: answering(one, "shop.example") == "3", 30)
 
 
+@pytest.mark.parametrize("right, wrong", [("web.port: 80", "web.port: 800"), ("8080:80", "8080:800")])
+def test_a_container_with_one_wrong_port_does_not_take_over(one, compose, tmp_path, right, wrong):
+    assert compose(one, "up", "--wait", VERSION="1").returncode == 0
+    write(tmp_path, {"compose.yaml": SHOP.replace(right, wrong) + "      io.drover.update.deadline: 8s\n"})
+    failed = compose(one, "up", "--detach", VERSION="2")
+    assert failed.returncode == 1 and b"accepts no connections on port 800" in failed.stderr
+    assert [published(one), answering(one, "shop.example")] == ["1", "1"]
+
+
 def test_a_healthy_container_that_listens_only_on_loopback_does_not_take_over(one, compose, tmp_path):
     write(tmp_path, {"compose.yaml": SHOP + "      io.drover.update.deadline: 8s\n"})
     assert compose(one, "up", "--wait", VERSION="1").returncode == 0

@@ -21,40 +21,55 @@ constexpr std::chrono::seconds steadyWithoutCheck(5);
 // Another container of the same `docker compose up` may define a middleware that a route names.
 constexpr std::chrono::seconds routesCompleteWithin(30);
 
-// Whether each published or routed TCP port of a container accepts connections.
-using OpenPorts = std::map<uint16_t, bool>;
+// A published or routed TCP port of a container.
+struct UsedPort {
+  uint16_t number = 0;
+  std::string use;  // the host's port, or "route"
+  bool isOpen = false;
+};
+using UsedPorts = std::vector<UsedPort>;
 
-base::Task<OpenPorts> probePorts(base::Loop& loop, std::string id, std::string inspection) {
+base::Task<UsedPorts> probePorts(base::Loop& loop, std::string id, std::string inspection) {
   const std::string spec = catalog::specOf(id, inspection).value_or("{}");
-  const std::optional<ingress::Exposure> exposure = ingress::exposureOf(spec);
-  std::set<uint16_t> ports = exposure ? ingress::portsOf(*exposure) : std::set<uint16_t>();
+  const std::string address = docker::addressOf(inspection).address;
+  UsedPorts ports;
+  if (address.empty()) co_return ports;
+  if (const std::optional<ingress::Exposure> exposure = ingress::exposureOf(spec)) {
+    for (const uint16_t each : ingress::portsOf(*exposure)) ports.push_back({each, "route"});
+  }
   for (const docker::PortBinding& each : docker::CreateRequest(spec).portBindings()) {
     if (each.port.ends_with("/tcp"))
-      ports.insert(static_cast<uint16_t>(std::strtoul(each.port.c_str(), nullptr, 10)));
+      ports.push_back(
+          {static_cast<uint16_t>(std::strtoul(each.port.c_str(), nullptr, 10)), each.hostPort});
   }
-  const std::string address = docker::addressOf(inspection).address;
   std::set<ingress::ProbeTarget> targets;
-  for (const uint16_t each : ports) targets.insert({id, address, each});
-  OpenPorts open;
-  if (targets.empty() || address.empty()) co_return open;
+  for (const UsedPort& each : ports) targets.insert({id, address, each.number});
+  if (targets.empty()) co_return ports;
   auto work = [targets] { return ingress::probeServers(targets); };
   const ingress::ProbeResults results = co_await base::offload(loop, std::move(work));
-  for (const ingress::ProbeTarget& each : targets)
-    open[each.port] = results.contains(each) && results.at(each) == ingress::ProbeResult::accepted;
-  co_return open;
+  for (UsedPort& each : ports) {
+    const auto result = results.find({id, address, each.number});
+    each.isOpen = result != results.end() && result->second == ingress::ProbeResult::accepted;
+  }
+  co_return ports;
 }
 
 // A published port may be unused, as that of a debugger is. A predecessor that was stopped is
 // assumed to have used one. Returns 0 if no port is missing.
-uint16_t missingPort(const OpenPorts& own, const OpenPorts& before, bool isStopped) {
-  for (const auto& [port, isOpen] : own) {
-    if (!isOpen && before.contains(port) && before.at(port)) return port;
+uint16_t missingPort(const UsedPorts& own, const UsedPorts& before, bool isStopped) {
+  for (const UsedPort& port : own) {
+    const bool isNew = std::ranges::count(before, port.number, &UsedPort::number) == 0;
+    const auto hasServed = [&](const UsedPort& each) {
+      return each.isOpen &&
+             (each.number == port.number || (isNew && !each.use.empty() && each.use == port.use));
+    };
+    if (!port.isOpen && std::ranges::any_of(before, hasServed)) return port.number;
   }
-  const auto hasOpenPort = [](const OpenPorts& all) {
-    return std::ranges::any_of(all, [](const auto& each) { return each.second; });
+  const auto hasOpenPort = [](const UsedPorts& all) {
+    return std::ranges::any_of(all, &UsedPort::isOpen);
   };
   return !own.empty() && !hasOpenPort(own) && (isStopped || hasOpenPort(before))
-             ? own.begin()->first
+             ? own.front().number
              : 0;
 }
 
@@ -118,8 +133,8 @@ base::Task<Readiness> checkReadiness(catalog::Context& c, const ingress::Balance
   } else if (!health.empty() || age >= steadyWithoutCheck) {
     // A check inside the container also passes if the server listens only on its loopback address.
     const catalog::NodeReply earlier = co_await c.nodeClient.inspect(here, predecessor);
-    const OpenPorts before = co_await probePorts(c.loop, predecessor, earlier.body);
-    const OpenPorts now = co_await probePorts(c.loop, container, found.body);
+    const UsedPorts before = co_await probePorts(c.loop, predecessor, earlier.body);
+    const UsedPorts now = co_await probePorts(c.loop, container, found.body);
     const bool isStopped =
         !base::isTrue(base::child(base::parseJson(earlier.body), "State"), "Running");
     const uint16_t port = missingPort(now, before, isStopped);
