@@ -381,6 +381,7 @@ def test_a_stack_is_rolled_back_from_an_image_that_fails(cluster, tmp_path):
     write(tmp_path, {"compose.yaml": f"""services:
   web: {{image: '{images["web"]}', {common}, deploy: {rolls_back}}}
   api: {{image: '{images["api"]}', {common}, deploy: {QUICK}}}
+  worker: {{image: '{images["mail"]}', {common}, restart: on-failure}}
   mail: {{image: '{images["mail"]}', {common}, deploy: {{update_config: {{monitor: 4s}}}}}}"""})
 
     def pushed(service, text, *revision):

@@ -17,12 +17,16 @@ constexpr std::chrono::minutes orphansStayFor(10);
 
 // No user watches a revision of the image watch. A job may have migrated data that the earlier
 // images cannot read, so only the user can choose a rollback after one.
-bool needsRollback(const Stacks& stacks, const Stack& stack) {
+bool needsRollback(const Site& site, const Stacks& stacks, const Stack& stack) {
   const Revision& failed = stack.current();
   if (failed.rollbackTo || !stack.lastGood()) return false;
-  const auto runsOnce = [&stacks](const std::string& name) {
+  const auto runsOnce = [&](const std::string& name) {
     const services::Service* service = stacks.service(name);
-    return service && (services::isJob(service->asked.mode) || service->asked.isStep);
+    if (!service || !service->asked.isStep) return service && services::isJob(service->asked.mode);
+    // A worker with `restart: on-failure` is a step too, but never completes.
+    return std::ranges::any_of(site.services.directory.tasksOf(service->id), [](const auto& each) {
+      return each.second.state == services::State::complete;
+    });
   };
   const auto canBeUndone = [&](const Revision& each) {
     return each.number <= stack.lastGood()->number ||
@@ -224,7 +228,7 @@ base::Task<> Deployer::finish(const Stack& stack, std::string error) {
         error.empty() ? Revision::State::deployed : Revision::State::failed;
     now.revisions.back().error = error;
     now.revisions.back().warnings = warnings;
-    if (error.empty() || !hasServices || !needsRollback(stacks_, now)) return true;
+    if (error.empty() || !hasServices || !needsRollback(site_, stacks_, now)) return true;
     // The rollback hides the revision's error, and the commit is not deployed again.
     if (now.git && revision.commit != now.lastGood()->commit &&
         revision.commit.ends_with("@" + now.git->commit))
