@@ -246,7 +246,9 @@ std::string routeLostBySuccessor(const std::string& container, const docker::Cre
   const RoutesInContext later(old.name, after, foreign, balancer.entries());
   for (const labels::Router& router : earlier.own.routers) {
     std::string loss = whatRouterLoses(router, earlier, later);
-    if (!loss.empty() && balancer.isServing(router.name)) return loss;
+    // The state of a route can change while its containers are replaced.
+    if (!loss.empty() && (balancer.keepsEntries({}) || balancer.isServing(router.name)))
+      return loss;
   }
   return {};
 }
