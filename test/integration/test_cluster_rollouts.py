@@ -160,6 +160,30 @@ def test_a_container_that_would_lose_its_route_or_its_guard_does_not_take_over(o
     wait_until(lambda: answering(one, "shop.example") == "3", 30)
 
 
+def test_a_container_that_would_lose_a_shared_middleware_does_not_take_over(one, compose, tmp_path):
+    file = SHOP + """      traefik.enable: "true"
+      traefik.http.routers.own.rule: Host(`own.example`)
+      traefik.http.middlewares.office.ipallowlist.sourcerange: 0.0.0.0/0
+      io.drover.update.deadline: 8s
+  admin:
+    image: busybox
+    init: true
+    command: sh -c 'echo admin >/tmp/index.html; exec httpd -f -h /tmp'
+    labels:
+      traefik.enable: "true"
+      traefik.http.routers.admin.rule: Host(`admin.example`)
+      traefik.http.routers.admin.middlewares: office
+      traefik.http.services.admin.loadbalancer.server.port: 80
+"""
+    write(tmp_path, {"compose.yaml": file})
+    assert compose(one, "up", "--wait", VERSION="1").returncode == 0
+    wait_until(lambda: answering(one, "admin.example") == "admin", 30)
+    write(tmp_path, {"compose.yaml": file.replace("office.ipallow", "ofice.ipallow")})
+    failed = compose(one, "up", "--detach", VERSION="2")
+    assert failed.returncode == 1 and b"another container uses" in failed.stderr
+    assert answering(one, "admin.example") == "admin"
+
+
 @pytest.mark.parametrize("right, wrong", [("web.port: 80", "web.port: 800"), ("8080:80", "8080:800")])
 def test_a_container_with_one_wrong_port_does_not_take_over(one, compose, tmp_path, right, wrong):
     assert compose(one, "up", "--wait", VERSION="1").returncode == 0

@@ -226,7 +226,7 @@ std::string routeLostBySuccessor(const std::string& container, const docker::Cre
                                  const std::vector<std::string>& replicas,
                                  const ingress::Balancer& balancer) {
   const auto known = balancer.containers().find(container);
-  if (known == balancer.containers().end() || known->second.routes.routers.empty()) return {};
+  if (known == balancer.containers().end()) return {};
   const ingress::Served& old = known->second;
   ingress::AllServed before, after;
   before[old.name].routes = old.routes;
@@ -250,7 +250,10 @@ std::string routeLostBySuccessor(const std::string& container, const docker::Cre
     if (!loss.empty() && (balancer.keepsEntries({}) || balancer.isServing(router.name)))
       return loss;
   }
-  return {};
+  const std::string broken = firstNew(whyOthersFail(after, foreign, balancer.entries()),
+                                      whyOthersFail(before, foreign, balancer.entries()));
+  if (broken.empty() || !balancer.keepsEntries({})) return {};
+  return "a definition that another container uses: " + broken;
 }
 
 std::vector<std::string> routesLostInChange(const StackSpecs& live, const StackSpecs& wanted,
