@@ -171,7 +171,7 @@ base::Task<> GitSync::syncNewCommit(std::string name) {
     } else if (stack.git->hasErrorOfCommit()) {
       // The next sync that reaches the server would clear this error, and skip the failed commit.
       if (awaitsImages && !stack.current().commit.ends_with("@" + commit)) commit.clear();
-      if (!isDeploying && stack.git->poll.count() > 0) co_return;
+      if (!isDeploying && stack.git->poll.count() > 0) throw;
     }
   }
   if (error != stack.git->error) co_await recordResult(stack, commit, error);
