@@ -124,6 +124,11 @@ Test(stack, a_commit_is_not_repeated_after_its_rollback) {
   cr_expect(add("user", "good"));
   cr_expect_not(add(imageWatchAuthor, "good", 1), "the tag has an image that has failed");
   cr_expect(add(imageWatchAuthor, "good"));
+  stack.git->commit = "readme";
+  cr_expect(stack.canRepeatCommit(), "it has made no revision");
+  cr_expect_not(add("user", "good", 1));
+  cr_expect_not(add("user", "good"));
+  stack.git->commit = "good";
   cr_expect_not(add("user", "good", 1), "to an earlier image of the same commit");
   cr_expect_not(add(imageWatchAuthor, "good"));
   stack.git->commit = "bad";

@@ -145,8 +145,15 @@ bool Stack::canRepeatCommit() const {
   const auto hasCommit = [text = git->remote.text() + "@" + git->commit](const Revision& each) {
     return each.commit == text;
   };
-  if (!hasCommit(current()))
-    return git->hasErrorOfCommit() && std::ranges::none_of(revisions, hasCommit);
+  if (!hasCommit(current())) {
+    if (std::ranges::any_of(revisions, hasCommit)) return false;
+    if (git->hasErrorOfCommit()) return true;
+    // The commit has changed nothing, so a rollback to the current one may have come after it.
+    for (auto each = revisions.rbegin(); each != revisions.rend(); ++each) {
+      if (each->commit != current().commit) break;
+      if (each->rollbackTo != 0 && each->author != imageWatchAuthor) return false;
+    }
+  }
   const auto last = std::find_if(revisions.rbegin(), revisions.rend(), [](const Revision& each) {
     return each.author != imageWatchAuthor;
   });
