@@ -141,7 +141,8 @@ def test_the_name_means_the_old_container_until_the_new_one_is_ready(cluster, co
 @pytest.mark.parametrize("right, wrong", [("middlewares: local", "middlewares: locl"), ("shop.rule", "shop.rul"),
                                           ("shop.middlewares", "shop.middleware"), ("local.ipallow", "locl.ipallow")])
 def test_a_container_that_would_lose_its_route_or_its_guard_does_not_take_over(one, compose, tmp_path, right, wrong):
-    file = SHOP.replace("container_name: shop", "scale: 2").partition("      io.drover.lb")[0] + """      traefik.enable: "true"
+    scaled = SHOP.replace("container_name: shop", "scale: 2")
+    file = scaled.partition("      io.drover.lb")[0] + """      traefik.enable: "true"
       traefik.http.routers.shop.rule: Host(`shop.example`)
       traefik.http.routers.shop.middlewares: local
       traefik.http.middlewares.local.ipallowlist.sourcerange: 0.0.0.0/0
