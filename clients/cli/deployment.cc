@@ -206,6 +206,8 @@ int requestPlan(Context& context, const std::string& target, api::Deploy source,
     if (!source.builtImages.empty()) progress.emplace(context, "Copying the images to other nodes");
     return send(query);
   }();
+  for (const auto& each : source.registryAuth)
+    context.err << "Stored the credentials for " << printable(each.first) << ".\n";
   return followPlan(context, plan);
 }
 

@@ -12,6 +12,7 @@
 #include "workloads/apps/model/lost_variables.h"
 #include "workloads/apps/model/stopping.h"
 #include "workloads/apps/preview_checks.h"
+#include "workloads/apps/registry_credentials.h"
 #include "workloads/apps/tools/compose.h"
 
 namespace apps {
@@ -283,6 +284,7 @@ base::Task<> Planner::store(const DeployRequest& request, Draft& draft) {
                                   ": no quorum; restore the nodes that are down, or remove them "
                                   "with \"docker node rm\"");
   co_await mounts_.secure(draft);
+  co_await renewCredentials(site_, stacks_, request.stack, request.registryAuth);
   if (isNeeded && revision.content.empty()) {
     revision.content = catalog::randomId();
     co_await store.create(contentKind, revision.content, draft.content, catalog::Wait::allNodes,
@@ -298,7 +300,6 @@ base::Task<> Planner::store(const DeployRequest& request, Draft& draft) {
       exists = true;
       const std::string before = encode(stack);
       stack.git = draft.stack.git;
-      stack.registryAuth = draft.stack.registryAuth;
       if (isNeeded) stack.add(revision);
       return encode(stack) != before;
     };

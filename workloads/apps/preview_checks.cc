@@ -114,6 +114,19 @@ std::string whyRelinkRisksPreviews(const catalog::ObjectStore& store, const Stac
          " would be removed with its volumes; push those branches, and deploy with --force";
 }
 
+std::vector<std::string> previewStacksOf(const catalog::ObjectStore& store, const Stacks& stacks,
+                                         const std::string& parent) {
+  std::vector<std::string> names;
+  for (const auto& [id, set] : store.list(previewsKind)) {
+    if (set.stack != parent) continue;
+    for (const Preview& each : set.previews) {
+      const Stack* stack = stacks.find(set.stackOf(each.ref));
+      if (stack && stack->id == each.stackId) names.push_back(stack->name);
+    }
+  }
+  return names;
+}
+
 bool isPreview(const catalog::ObjectStore& store, const std::string& stack) {
   return std::ranges::any_of(store.list(previewsKind), [&stack](const auto& each) {
     const PreviewSet& set = each.second;

@@ -9,6 +9,10 @@ namespace apps {
 
 bool isPreview(const catalog::ObjectStore& store, const std::string& stack);
 
+// Returns the stacks that the previews of this stack have created.
+std::vector<std::string> previewStacksOf(const catalog::ObjectStore& store, const Stacks& stacks,
+                                         const std::string& parent);
+
 // Returns why the stack's previews are at risk if it follows `remote` from now on, or "".
 std::string whyRelinkRisksPreviews(const catalog::ObjectStore& store, const Stack& stack,
                                    const GitRemote& remote);

@@ -130,11 +130,9 @@ base::Task<> StackEdits::applyService(const Stack& stack, const LiveStack& live,
   if (running && live.specs.services.contains(name)) {
     const Change change = compareService(name, live.specs.services.at(name), wanted);
     const bool restarts = change.restarts || live.stale.contains(name);
-    const bool hasNewAuth =
-        !update.auth.empty() && update.auth != running->auth && !isJob(running->asked.mode);
     const bool runsAgain = !restarts && live.failed.contains(name) &&
                            std::ranges::count(stack.current().changed, name) > 0;
-    if (change.action == Change::Action::none && !restarts && !hasNewAuth && !runsAgain &&
+    if (change.action == Change::Action::none && !restarts && !runsAgain &&
         !running->status.isPaused()) {
       if (author == Author::admin && running->isRestricted(running->revision))
         co_await edits.adoptTemplate(running->id, running->revision);

@@ -409,6 +409,24 @@ base::Task<> ServiceEdits::adoptTemplate(std::string id, std::string revision) {
   co_await edit(std::move(id), std::move(change));
 }
 
+base::Task<> ServiceEdits::renewAuth(std::string id,
+                                     std::map<std::string, std::string> byRegistry) {
+  // A rollback of the service restores the previous credentials, which may no longer be valid.
+  const std::function<void(Service&)> renew = [&byRegistry](Service& now) {
+    for (const auto& [registry, auth] : byRegistry) {
+      if (registry == registryOfSpec(now.spec)) now.auth = auth;
+      if (!now.previous.empty() && registry == registryOfSpec(now.previous))
+        now.previousAuth = auth;
+    }
+  };
+  const Service* known = parts_.directory.service(id).object;
+  if (!known) co_return;
+  Service renewed = *known;
+  renew(renewed);
+  if (renewed.auth != known->auth || renewed.previousAuth != known->previousAuth)
+    co_await edit(std::move(id), renew);
+}
+
 base::Task<> ServiceEdits::replaceData(std::string before, std::string next) {
   std::vector<std::string> users;
   for (const auto& [id, each] : parts_.directory.services()) {

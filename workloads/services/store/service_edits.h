@@ -64,6 +64,9 @@ class ServiceEdits {
   base::Task<> removeService(std::string service);
   // Records that an admin has reviewed the template with this revision. No task is replaced.
   base::Task<> adoptTemplate(std::string id, std::string revision);
+  // Replaces the service's registry credentials, if `byRegistry` has others for its image. No task
+  // is replaced, and no job runs again.
+  base::Task<> renewAuth(std::string id, std::map<std::string, std::string> byRegistry);
   // Has services that use the secret or config `before` use `next`, by updates as they ask for.
   // Both are ids.
   base::Task<> replaceData(std::string before, std::string next);

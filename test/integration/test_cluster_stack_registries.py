@@ -1,0 +1,78 @@
+"""Stacks whose images are in a registry that requires a login, or that fails."""
+
+import base64
+import json
+import subprocess
+
+import pytest
+from harness import plugin
+from harness.engine import wait_until
+from harness.stacks import QUICK, git_server, remove_all, run_in, stack, write
+from test_cluster_rollouts import cluster  # noqa: F401
+from test_cluster_service_reports import HTPASSWD, ask
+
+pytestmark = pytest.mark.current_docker
+
+
+class Registry:
+    def __init__(self, node, folder):
+        self.node, self.folder, self.host = node, folder, f"{node.host.address}:5443"
+        self.client = plugin.with_plugin(node.direct)
+
+    def change_login(self, user):
+        """Only this user is accepted from now on."""
+        write(self.folder, {"users": HTPASSWD.replace("user", user)})
+        auth = base64.b64encode(f"{user}:secret".encode()).decode()
+        write(self.client.config_dir, {"config.json": json.dumps({"auths": {self.host: {"auth": auth}}})})
+
+    def push(self, name, text):
+        """Leaves the image only in the registry, and returns its name."""
+        image = f"{self.host}/{name}"
+        self.client.docker("build", "--quiet", f"--tag={image}", "-",
+                           input=f"FROM busybox\nRUN echo {text} >/built".encode())
+        self.client.docker("push", "--quiet", image)
+        self.client.docker("rmi", image)
+        return image
+
+
+@pytest.fixture
+def registry(one, tmp_path_factory):
+    folder = tmp_path_factory.mktemp("registry")
+    settings = {"version": "0.1", "storage": {"filesystem": {"rootdirectory": str(folder)}}, "http": {"addr": ":5443"},
+                "auth": {"htpasswd": {"realm": "test", "path": str(folder / "users")}}}
+    write(folder, {"registry.yml": json.dumps(settings)})
+    registry = Registry(one, folder)
+    registry.change_login("first")
+    command = [*one.host.inside("net"), "docker-registry", "serve", folder / "registry.yml"]
+    with subprocess.Popen(command, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL) as server:
+        try:
+            wait_until(lambda: "UNAUTHORIZED" in ask(one.host, "http://127.0.0.1:5443/v2/")[0], what="the registry")
+            yield registry
+        finally:
+            server.kill()
+            remove_all(one)
+            (registry.client.config_dir / "config.json").unlink()
+
+
+def watched(image):
+    return {"compose.yaml": f"""services:
+  web: {{image: '{image}', init: true, command: sleep 1d, labels: [io.drover.image.watch=1s], deploy: {QUICK}}}"""}
+
+
+def await_text(node, text):
+    wait_until(lambda: [stack(node, "shop")[each] for each in ("Revision", "State")] == [2, "deployed"], 90)
+    assert run_in(node, "shop_web", "cat /built") == text
+
+
+def test_new_credentials_reach_the_services_without_a_restart(one, registry, tmp_path):
+    write(tmp_path, watched(registry.push("web:1", "old")))
+    command = ("stack", "deploy", "shop", "--with-registry-auth")
+    plugin.run(one, *command, cwd=tmp_path, timeout=180)
+    running = one.docker("ps", "--quiet", "--filter=name=shop_web")
+
+    registry.change_login("second")
+    out, err = plugin.run(one, *command, cwd=tmp_path)
+    assert "No changes" in out and f"Stored the credentials for {registry.host}" in err
+    assert one.docker("ps", "--quiet", "--filter=name=shop_web") == running
+    registry.push("web:1", "new")
+    await_text(one, "new")
