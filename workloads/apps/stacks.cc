@@ -274,4 +274,11 @@ base::Task<> Stacks::update(std::string id, std::function<bool(Stack&)> change) 
   }
 }
 
+bool isUnfinished(const services::Service* service) {
+  if (!service) return false;
+  if (service->asked.mode == services::Mode::replicatedJob) return !service->isCompleted;
+  return service->status.isPaused() ||
+         service->status.state == services::UpdateStatus::State::updating;
+}
+
 }  // namespace apps

@@ -62,4 +62,7 @@ class Stacks {
 // Returns the state as the API names it.
 std::string_view nameOf(Revision::State state);
 
+// Returns whether the service has the spec of an earlier deploy, which may still fail or roll back.
+bool isUnfinished(const services::Service* service);
+
 }  // namespace apps

@@ -1,0 +1,139 @@
+// The part of Planner that makes the revisions of the image watch.
+
+#include <algorithm>
+
+#include "cluster/catalog/repo_digest.h"
+#include "labels/update_labels.h"
+#include "workloads/apps/model/json_edit.h"
+#include "workloads/apps/model/stopping.h"
+#include "workloads/apps/planner.h"
+
+namespace apps {
+namespace {
+
+constexpr const char* serviceImagePath = "TaskTemplate.ContainerSpec.Image";
+
+// Returns the services that the watch updates to `pinned`, a name with a tag and a digest.
+std::vector<std::string> servicesFollowing(const std::string& pinned, const StackSpecs& specs) {
+  const auto tagOf = [](const std::string& image) { return image.substr(0, image.find('@')); };
+  std::vector<std::string> names;
+  for (const auto& [name, text] : specs.services) {
+    const JsonEdit spec(text);
+    const Labels given = textMembers(spec["TaskTemplate.ContainerSpec.Labels"]);
+    const labels::Labels own(given.begin(), given.end());
+    const std::string image = plainText(spec[serviceImagePath]);
+    // A file that names a digest has it in this label too.
+    const bool asksForDigest = base::text(spec["Labels"], stackImageLabel).find('@') != image.npos;
+    if (tagOf(image) == tagOf(pinned) && !asksForDigest && labels::imageWatchOf(own).count() > 0 &&
+        !labels::notifiesOfImage(own))
+      names.push_back(name);
+  }
+  return names;
+}
+
+// After a failed update of an image, the other services must get neither that image again, nor an
+// older one than they run.
+void keepLiveImages(const Stacks& stacks, const std::vector<std::string>& updated,
+                    StackSpecs& specs) {
+  for (auto& [name, spec] : specs.services) {
+    const services::Service* live = stacks.service(name);
+    if (!live || std::ranges::count(updated, name) > 0) continue;
+    if (isUnfinished(live))
+      throw base::ApiError(
+          503, (services::isJob(live->asked.mode) ? "job " : "the update of service ") + name +
+                   " has not completed; push a working image, or roll the stack back");
+    const std::string running = plainText(JsonEdit(live->spec)[serviceImagePath]);
+    spec = JsonEdit(spec).setText(serviceImagePath, running).text();
+  }
+}
+
+// Returns the tag that the service names, with the digest that its tasks run. Returns an empty
+// string if it names a digest already, or if none is known.
+std::string pinOfRunningImage(const Site& site, const services::Service& service) {
+  const std::string tag = plainText(JsonEdit(service.spec)[serviceImagePath]);
+  if (tag.find('@') != tag.npos) return {};
+  for (const auto& [id, task] : site.services.directory.tasksOf(service.id)) {
+    const catalog::ContainerIndex::Entry* entry = site.context.index.find(task.container).entry;
+    if (!entry || !isLive(task)) continue;
+    const std::string name = catalog::repoDigestOf(site.context.records, entry->second, tag);
+    if (!name.empty()) return tag + name.substr(name.find('@'));
+  }
+  return {};
+}
+
+}  // namespace
+
+std::string Planner::stackOf(const std::string& name) const {
+  const services::Service* service = stacks_.service(name);
+  return service ? std::string(base::text(JsonEdit(service->spec)["Labels"], stackLabel)) : "";
+}
+
+base::Task<bool> Planner::updateImage(std::string name, std::string image) {
+  const services::Service* service = stacks_.service(name);
+  const Stack* stack = stacks_.find(stackOf(name));
+  if (!service || !stack) co_return false;
+  DeployRequest request;
+  request.stack = stack->name;
+  request.author = imageWatchAuthor;
+  request.message = "new image " + image + " for ";
+  request.isRestricted = stack->current().isRestricted;
+  request.isSync = true;
+  const auto hasFailedWithIt = [&request](const Revision& each) {
+    return each.state == Revision::State::failed && each.message.starts_with(request.message);
+  };
+  const auto hasImage = [&](const Revision& each) {
+    return std::ranges::any_of(stacks_.content(each).specs.services, [&image](const auto& spec) {
+      return plainText(JsonEdit(spec.second)[serviceImagePath]) == image;
+    });
+  };
+  const auto undoesIt = [&hasImage](const Revision& before, const Revision& after) {
+    return after.rollbackTo != 0 && hasImage(before) && !hasImage(after);
+  };
+  if (std::ranges::any_of(stack->revisions, hasFailedWithIt) ||
+      std::ranges::adjacent_find(stack->revisions, undoesIt) != stack->revisions.end())
+    co_return true;
+  const Revision current = stack->current();
+  const bool hasOwnFailure =
+      current.state == Revision::State::failed && current.author == request.author;
+  // A new revision would also apply the changes of a user's revision that has not succeeded.
+  if ((current.state != Revision::State::deployed && !hasOwnFailure) || isStopped(service->spec))
+    throw base::ApiError(
+        503, "stack " + stack->name + " is stopped, or its last deploy has not succeeded");
+  // The deploy that waits for the build would have to begin again.
+  if (builds_.isRunning(stack->name))
+    throw base::ApiError(503, "stack " + stack->name + " is being built");
+  Draft draft = begin(request);
+  draft.content = stacks_.content(current);
+  if (!draft.content.specs.services.contains(name)) co_return false;
+  // One revision keeps the order of depends_on, and a failure or a rollback concerns all of them.
+  std::vector<std::string> updated = servicesFollowing(image, draft.content.specs);
+  if (updated.empty()) co_return true;
+  // A rollback to a bare tag would pull the image that has failed.
+  const std::string running = hasOwnFailure ? "" : pinOfRunningImage(site_, *service);
+  const bool pinsFirst = !running.empty() && running != image;
+  if (pinsFirst) {
+    image = running;
+    request.message = "pin " + image + " for ";
+  }
+  request.message += base::joined(updated);
+  if (hasOwnFailure) keepLiveImages(stacks_, updated, draft.content.specs);
+  draft.revision.commit = current.commit;
+  draft.revision.origin = current.origin;
+  draft.revision.rollsBackOnFailure = current.rollsBackOnFailure;
+  draft.redaction = redactionFor(current, draft.content.source);
+  for (const std::string& each : updated) {
+    std::string& spec = draft.content.specs.services.at(each);
+    spec = JsonEdit(spec).setText(serviceImagePath, image).text();
+  }
+  try {
+    co_await plan(request, draft);
+    co_await store(request, draft);
+  } catch (const base::ApiError& error) {
+    throw base::ApiError(error.status(), draft.redaction.apply(error.what()));
+  }
+  if (pinsFirst)
+    throw base::ApiError(503, "the running image is pinned first, and the next check continues");
+  co_return true;
+}
+
+}  // namespace apps
