@@ -76,3 +76,17 @@ def test_new_credentials_reach_the_services_without_a_restart(one, registry, tmp
     assert one.docker("ps", "--quiet", "--filter=name=shop_web") == running
     registry.push("web:1", "new")
     await_text(one, "new")
+
+
+def test_the_watch_repeats_a_failed_pull(one, registry, tmp_path):
+    image = registry.push("web:1", "old")
+    plugin.run(one, "stack", "deploy", "shop", "--with-registry-auth", cwd=write(tmp_path, watched(image)), timeout=180)
+    repository = registry.folder / "docker/registry/v2/repositories/web"
+    registry.push("web:next", "newer")
+    layers = (repository / "_layers").rename(tmp_path / "layers")
+    tags = repository / "_manifests/tags"
+    (tags / "next/current/link").replace(tags / "1/current/link")
+    wait_until(lambda: "cannot pull it" in plugin.run(one, "doctor", status=None)[0], 60)
+    assert stack(one, "shop")["Revision"] == 1
+    layers.rename(repository / "_layers")
+    await_text(one, "newer")

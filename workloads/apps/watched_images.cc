@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/url.h"
 #include "cluster/catalog/repo_digest.h"
 #include "labels/update_labels.h"
 #include "workloads/apps/model/json_edit.h"
@@ -59,6 +60,31 @@ std::string pinOfRunningImage(const Site& site, const services::Service& service
     if (!name.empty()) return tag + name.substr(name.find('@'));
   }
   return {};
+}
+
+// A registry that refuses a pull says nothing about the image, so that must not fail a revision.
+base::Task<> fetchForTasks(Site site, const Stacks& stacks, std::vector<std::string> names,
+                           std::string image, std::string auth) {
+  std::set<std::string> nodeIds;
+  for (const std::string& name : names) {
+    const services::Service* service = stacks.service(name);
+    if (!service) continue;
+    for (const auto& each : site.services.directory.tasksOf(service->id)) {
+      if (each.second.state == services::State::running) nodeIds.insert(each.second.node);
+    }
+  }
+  std::vector<cluster::Node> nodes;
+  for (const cluster::Node& node : site.context.nodes.nodes()) {
+    if (node.up && nodeIds.contains(std::string(node.id.text()))) nodes.push_back(node);
+  }
+  for (const cluster::Node& node : nodes) {
+    const catalog::Locator::Holders holders =
+        co_await site.context.locator.holders(catalog::Kind::image, base::encodeQueryValue(image));
+    if (std::ranges::count(holders.up, node.id, &cluster::Node::id) > 0) continue;
+    const base::Status fetched = co_await site.services.tasks.fetchImage(image, node, auth);
+    if (!fetched.ok())
+      throw base::ApiError(503, "node " + node.name + " cannot pull it: " + fetched.why());
+  }
 }
 
 }  // namespace
@@ -126,9 +152,14 @@ base::Task<bool> Planner::updateImage(std::string name, std::string image) {
     spec = JsonEdit(spec).setText(serviceImagePath, image).text();
   }
   try {
+    if (!pinsFirst)
+      co_await fetchForTasks(site_, stacks_, updated, image, draft.stack.authFor(image));
     co_await plan(request, draft);
     co_await store(request, draft);
   } catch (const base::ApiError& error) {
+    // The image has not been refused, so the next check tries it on top of the other deploy.
+    if (stacks_.copyOf(request.stack).version() != draft.plan.version)
+      throw base::ApiError(503, "stack " + request.stack + " has changed during the update");
     throw base::ApiError(error.status(), draft.redaction.apply(error.what()));
   }
   if (pinsFirst)
