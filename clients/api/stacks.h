@@ -187,6 +187,7 @@ struct Plan {
   std::optional<std::vector<Conflict>> conflicts;
   Texts warnings, images;
   std::optional<std::vector<PlannedBuild>> builds;
+  std::optional<Texts> baseImages;
   void fields(Fields& f) {
     f("Stack", stack)("Version", version, "The revision that it was planned against.");
     f("Revision", revision)("Changes", changes)("Drift", drift);
@@ -196,6 +197,7 @@ struct Plan {
     f("Warnings", warnings)("Images", images);
     f("Builds", builds,
       "The services that a deploy builds. A dry run assumes that their images do not change.");
+    f("BaseImages", baseImages, "The images that builds from Git start from.");
   }
 };
 

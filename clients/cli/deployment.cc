@@ -187,9 +187,12 @@ int requestPlan(Context& context, const std::string& target, api::Deploy source,
     return context.client.post<api::Plan>(path + query, base::encodeRequest(source));
   };
   // Only the plan says which registries the stack uses.
-  if (context.has("with-registry-auth"))
-    source.registryAuth =
-        registryAuthFor(context.client.endpoint(), send("dry-run=1&resolve-image=never").images);
+  if (context.has("with-registry-auth")) {
+    const auto plan = send("dry-run=1&resolve-image=never");
+    Words images = plan.baseImages.value_or(Words());
+    std::ranges::copy(plan.images, std::back_inserter(images));
+    source.registryAuth = registryAuthFor(context.client.endpoint(), images);
+  }
   const std::string query = "resolve-image=" + escaped(context.value("resolve-image"));
   if (context.has("dry-run")) return followPlan(context, send("dry-run=1&" + query));
   // The plan names the builds, and finds mistakes before they take their time.

@@ -90,3 +90,14 @@ def test_the_watch_repeats_a_failed_pull(one, registry, tmp_path):
     assert stack(one, "shop")["Revision"] == 1
     layers.rename(repository / "_layers")
     await_text(one, "newer")
+
+
+def test_a_build_from_git_gets_the_credentials_for_its_base_image(lab, one, registry, tmp_path):
+    base = registry.push("base:1", "private")
+    with git_server(lab.hosts[0], tmp_path, port=9445) as git:
+        git.commit("shop", {
+            "Dockerfile": f"ARG BASE={base}\nFROM $BASE\nRUN touch /new",
+            "compose.yaml": f"services: {{web: {{build: ., init: true, command: sleep 1d, deploy: {QUICK}}}}}"})
+        plugin.run(one, "stack", "deploy", "shop", "--git", git.url("shop") + "#main", "--ca", git.ca,
+                   "--with-registry-auth", timeout=180)
+    assert run_in(one, "shop_web", "cat /built") == "private"

@@ -136,6 +136,7 @@ base::Task<BuiltImageMap> BuildPlanner::buildCommit(const DeployRequest& request
   file = bakeFileOf(project.builds, options);
   std::ranges::copy(file.warnings, std::back_inserter(draft.plan.warnings));
   job.baseImages = imagesOfCluster(file);
+  draft.plan.baseImages.insert(file.images.begin(), file.images.end());
   for (const std::string& key : file.secrets) {
     const std::string secret = co_await readSecret(request, project, key);
     job.secrets.push_back(base::toBase64(secret));

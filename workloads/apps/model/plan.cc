@@ -328,6 +328,8 @@ api::Plan shownPlan(const Plan& plan, const Redaction& redaction) {
   }
   if (!plan.builds.empty()) shown.builds = plan.builds;
   shown.images.assign(plan.images.begin(), plan.images.end());
+  if (!plan.baseImages.empty())
+    shown.baseImages.emplace(plan.baseImages.begin(), plan.baseImages.end());
   return shown;
 }
 

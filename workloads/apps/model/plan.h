@@ -54,6 +54,7 @@ struct Plan {
   std::vector<std::string> needsForce = {};
   std::map<std::string, std::string> conflicts = {};
   std::vector<api::PlannedBuild> builds = {};
+  std::set<std::string> baseImages = {};  // of builds from Git
   bool changesAnything() const;
 };
 
