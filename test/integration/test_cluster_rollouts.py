@@ -194,6 +194,13 @@ def test_a_container_with_one_wrong_port_does_not_take_over(one, compose, tmp_pa
     assert [published(one), answering(one, "shop.example")] == ["1", "1"]
 
 
+def test_an_update_can_add_a_port_beside_an_existing_one(one, compose, tmp_path):
+    assert compose(one, "up", "--wait", VERSION="1").returncode == 0
+    write(tmp_path, {"compose.yaml": SHOP.replace('"8080:80"', '"8079:81", "8080:80"')})
+    assert compose(one, "up", "--detach", VERSION="2").returncode == 0
+    assert published(one) == "2"
+
+
 def test_a_healthy_container_that_listens_only_on_loopback_does_not_take_over(one, compose, tmp_path):
     write(tmp_path, {"compose.yaml": SHOP + "      io.drover.update.deadline: 8s\n"})
     assert compose(one, "up", "--wait", VERSION="1").returncode == 0

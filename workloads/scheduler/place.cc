@@ -29,7 +29,8 @@ bool sharesPortWithPredecessor(const Decision& decision, const NodeInfo& node) {
   if (!decision.overlaps) return false;
   for (size_t i = 0; i < node.ports.size(); i++) {
     const auto isWanted = [&use = node.ports[i]](const labels::PortRequest& each) {
-      return !each.leavesChoice() && each.first == use.port && each.protocol == use.protocol;
+      return !each.leavesChoice() && each.first <= use.port && use.port <= each.last &&
+             each.protocol == use.protocol;
     };
     if (isOverlapped(decision, *node.portHolders[i]) && !docker::joinedPortOf(node.ports[i].ip) &&
         std::ranges::any_of(decision.policy.ports, isWanted))
