@@ -201,6 +201,14 @@ def test_an_update_can_add_a_port_beside_an_existing_one(one, compose, tmp_path)
     assert published(one) == "2"
 
 
+def test_an_update_cannot_add_the_port_of_a_program_on_the_host(one, compose, tmp_path):
+    assert compose(one, "up", "--wait", VERSION="1").returncode == 0
+    write(tmp_path, {"compose.yaml": SHOP.replace('"8080:80"', '"8080:80", "5000:80"')})
+    failed = compose(one, "up", "--detach", VERSION="2")
+    assert failed.returncode == 1 and b"5000/tcp, which a program of the host uses" in failed.stderr
+    assert published(one) == "1"
+
+
 def test_a_healthy_container_that_listens_only_on_loopback_does_not_take_over(one, compose, tmp_path):
     write(tmp_path, {"compose.yaml": SHOP + "      io.drover.update.deadline: 8s\n"})
     assert compose(one, "up", "--wait", VERSION="1").returncode == 0

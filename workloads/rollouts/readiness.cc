@@ -9,6 +9,8 @@
 #include "docker/container_address.h"
 #include "docker/status_text.h"
 #include "ingress/ports/exposure.h"
+#include "ingress/ports/host_ports.h"
+#include "ingress/ports/published_ports.h"
 #include "ingress/routing/backend_probe.h"
 #include "labels/decode.h"
 #include "labels/update_labels.h"
@@ -71,6 +73,24 @@ uint16_t missingPort(const UsedPorts& own, const UsedPorts& before, bool isStopp
   return !own.empty() && !hasOpenPort(own) && (isStopped || hasOpenPort(before))
              ? own.front().number
              : 0;
+}
+
+// The engine does not bind a joined port, so it does not notice that a program of the host has it.
+// Returns an empty string if none has.
+base::Task<std::string> portOfHostProgram(catalog::Context& c, std::string container) {
+  const ingress::HostListeners listeners = co_await base::offload(c.loop, ingress::hostListeners);
+  const catalog::ContainerIndex::Entry* entry = c.index.find(container).entry;
+  if (!entry) co_return "";
+  ingress::HostPorts foreign = listeners.outside;
+  for (const auto& each : c.index.of(c.nodes.self())) {
+    for (const catalog::HostPort& port : each.second->second.ports)
+      foreign.erase({port.protocol, port.port});
+  }
+  for (const auto& [port, inner] : ingress::joinedPorts(entry->second)) {
+    if (foreign.contains({port.protocol, port.number}))
+      co_return std::to_string(port.number) + "/" + port.protocol;
+  }
+  co_return "";
 }
 
 // The engine does not know the verdict on a container that the nodes check.
@@ -138,6 +158,9 @@ base::Task<Readiness> checkReadiness(catalog::Context& c, const ingress::Balance
     const bool isStopped =
         !base::isTrue(base::child(base::parseJson(earlier.body), "State"), "Running");
     const uint16_t port = missingPort(now, before, isStopped);
+    const std::string taken = co_await portOfHostProgram(c, container);
+    if (!taken.empty())
+      co_return Readiness{failed, "publishes port " + taken + ", which a program of the host uses"};
     const std::string loss = apps::routeLostBySuccessor(
         predecessor, docker::CreateRequest(catalog::specOf(container, found.body).value_or("{}")),
         replicasOf(c, own), balancer);
