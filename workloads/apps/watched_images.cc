@@ -121,13 +121,18 @@ base::Task<bool> Planner::updateImage(std::string name, std::string image) {
   const Revision current = stack->current();
   const bool hasOwnFailure =
       current.state == Revision::State::failed && current.author == request.author;
-  // A new revision would also apply the changes of a user's revision that has not succeeded.
-  if ((current.state != Revision::State::deployed && !hasOwnFailure) || isStopped(service->spec))
-    throw base::ApiError(
-        503, "stack " + stack->name + " is stopped, or its last deploy has not succeeded");
-  // The deploy that waits for the build would have to begin again.
-  if (builds_.isRunning(stack->name))
-    throw base::ApiError(503, "stack " + stack->name + " is being built");
+  const auto requireIdle = [&] {
+    const services::Service* now = stacks_.service(name);
+    // A new revision would also apply the changes of a user's revision that has not succeeded.
+    if ((current.state != Revision::State::deployed && !hasOwnFailure) || !now ||
+        isStopped(now->spec))
+      throw base::ApiError(
+          503, "stack " + request.stack + " is stopped, or its last deploy has not succeeded");
+    // The deploy that waits for the build would have to begin again.
+    if (builds_.isRunning(request.stack))
+      throw base::ApiError(503, "stack " + request.stack + " is being built");
+  };
+  requireIdle();
   Draft draft = begin(request);
   draft.content = stacks_.content(current);
   if (!draft.content.specs.services.contains(name)) co_return false;
@@ -154,6 +159,7 @@ base::Task<bool> Planner::updateImage(std::string name, std::string image) {
   try {
     if (!pinsFirst)
       co_await fetchForTasks(site_, stacks_, updated, image, draft.stack.authFor(image));
+    requireIdle();
     co_await plan(request, draft);
     co_await store(request, draft);
   } catch (const base::ApiError& error) {
