@@ -253,7 +253,8 @@ std::string routeLostBySuccessor(const std::string& container, const docker::Cre
   const std::string broken = firstNew(whyOthersFail(after, foreign, balancer.entries()),
                                       whyOthersFail(before, foreign, balancer.entries()));
   if (broken.empty() || !balancer.keepsEntries({})) return {};
-  return "a definition that another container uses: " + broken;
+  return "a definition that another container uses: " + broken +
+         "; correct the label, or keep the old definition until no container uses it";
 }
 
 std::vector<std::string> routesLostInChange(const StackSpecs& live, const StackSpecs& wanted,
