@@ -126,6 +126,10 @@ bool isStale(const Flow& flow, const SharedPorts& ports, const PortHolders& hold
   }
   // Whoever comes next by the same port of his own would be sent there, too, and wait in vain.
   if (!flow.isAnswered && !isTarget(flow, ports, hosts)) return true;
+  // The host still has the port, but a joined replica serves it at another one.
+  if (!mayGoOn && shared != ports.end() && !isTarget(flow, ports, hosts) &&
+      std::ranges::count(shared->second.joined, flow.answers, &MeshTarget::address) > 0)
+    return true;
   auto present = holders.find(flow.port);
   if (present == holders.end()) return true;
   return std::none_of(present->second.begin(), present->second.end(),

@@ -13,6 +13,7 @@ from harness.spanning import inside
 from harness.stacks import QUICK, compose_option, git_server, remove_all, run_in, stack, write
 from test_cluster_balance import ENTRIES, Clients, answering
 from test_cluster_healing import only
+from test_cluster_ports import ask_udp
 
 pytestmark = pytest.mark.current_docker
 SHOP = """
@@ -207,6 +208,21 @@ def test_an_update_cannot_add_the_port_of_a_program_on_the_host(one, compose, tm
     failed = compose(one, "up", "--detach", VERSION="2")
     assert failed.returncode == 1 and b"5000/tcp, which a program of the host uses" in failed.stderr
     assert published(one) == "1"
+
+
+def test_a_udp_client_with_a_fixed_port_follows_each_update(cluster, compose, tmp_path):
+    one, two, third = cluster
+    write(tmp_path, {"compose.yaml": f"""services:
+  web:
+    image: busybox
+    init: true
+    volumes: ["/:/host:ro"]
+    command: chroot /host socat UDP-RECVFROM:53,fork 'SYSTEM:read -r line; echo ${{VERSION:-}}'
+    ports: ["5353:53/udp"]
+    labels: {{io.drover.update.order: start-first, io.drover.node: {one.name}}}"""})
+    for version in "123":
+        assert compose(one, "up", "--detach", VERSION=version).returncode == 0
+        wait_until(lambda: ask_udp(third, two.host.address, 5353) == version, 20)  # noqa: B023
 
 
 def test_a_healthy_container_that_listens_only_on_loopback_does_not_take_over(one, compose, tmp_path):

@@ -199,6 +199,15 @@ Test(port_rules, who_was_asked_in_vain_is_forgotten_when_others_answer) {
   cr_expect_not(isStale({web, there, false}, ports, holders, hosts));
 }
 
+Test(port_rules, a_udp_flow_follows_its_port_from_the_engine_to_a_joined_replica) {
+  const Port names{32, "udp", 53};
+  const overlay::Address host = address("169.254.200.3");
+  const SharedPorts ports{{names, {.others = {}, .joined = {{host, 61'000}}}}};
+  const PortHolders holders{{names, {node('c')}}};
+  cr_expect(isStale({names, host, true, {}, 53}, ports, holders, hosts));
+  cr_expect_not(isStale({names, host, true, {}, 61'000}, ports, holders, hosts));
+}
+
 Test(port_rules, who_asks_a_task_in_vain_is_sent_to_another_one) {
   const Port web{32, "tcp", 80}, names{32, "udp", 53};
   const overlay::Address host = address("169.254.200.3"), own = address("172.17.0.2");
