@@ -195,6 +195,19 @@ def test_a_container_with_one_wrong_port_does_not_take_over(one, compose, tmp_pa
     assert [published(one), answering(one, "shop.example")] == ["1", "1"]
 
 
+def test_a_route_to_an_idle_port_can_be_added_but_cannot_replace_one_that_serves(one, compose, tmp_path):
+    file = SHOP.replace('"8080:80"', '"8080:80", "9229:9229"') + "      io.drover.update.deadline: 8s\n"
+    write(tmp_path, {"compose.yaml": file})
+    assert compose(one, "up", "--wait", VERSION="1").returncode == 0
+    file += "      io.drover.lb.debug.host: debug.example\n      io.drover.lb.debug.port: 9230\n"
+    write(tmp_path, {"compose.yaml": file})
+    assert compose(one, "up", "--detach", VERSION="2").returncode == 0
+    write(tmp_path, {"compose.yaml": file.replace("web.port: 80", "web.port: 9229")})
+    failed = compose(one, "up", "--detach", VERSION="3")
+    assert failed.returncode == 1 and b"accepts no connections on port 9229" in failed.stderr
+    assert answering(one, "shop.example") == "2"
+
+
 def test_an_update_can_add_a_port_beside_an_existing_one(one, compose, tmp_path):
     assert compose(one, "up", "--wait", VERSION="1").returncode == 0
     write(tmp_path, {"compose.yaml": SHOP.replace('"8080:80"', '"8079:81", "8080:80"')})

@@ -13,6 +13,7 @@
 #include "ingress/ports/published_ports.h"
 #include "ingress/routing/backend_probe.h"
 #include "labels/decode.h"
+#include "labels/problem.h"
 #include "labels/update_labels.h"
 #include "workloads/apps/route_changes.h"
 
@@ -26,10 +27,18 @@ constexpr std::chrono::seconds routesCompleteWithin(30);
 // A published or routed TCP port of a container.
 struct UsedPort {
   uint16_t number = 0;
-  std::string use;  // the host's port, or "route"
+  std::string use;  // the host's port, "route NAME", or "route" for every port of the load balancer
   bool isOpen = false;
 };
 using UsedPorts = std::vector<UsedPort>;
+
+std::vector<labels::RoutedService> routedServicesOf(const labels::RouteSource& source) {
+  try {
+    return labels::routesOf(source).services;
+  } catch (const labels::Problem&) {
+    return {};  // routeLostBySuccessor() reports it
+  }
+}
 
 base::Task<UsedPorts> probePorts(base::Loop& loop, std::string id, std::string inspection) {
   const std::string spec = catalog::specOf(id, inspection).value_or("{}");
@@ -38,6 +47,9 @@ base::Task<UsedPorts> probePorts(base::Loop& loop, std::string id, std::string i
   if (address.empty()) co_return ports;
   if (const std::optional<ingress::Exposure> exposure = ingress::exposureOf(spec)) {
     for (const uint16_t each : ingress::portsOf(*exposure)) ports.push_back({each, "route"});
+    for (const labels::RoutedService& each : routedServicesOf(exposure->source)) {
+      if (each.isOwn() && each.port != 0) ports.push_back({each.port, "route " + each.name});
+    }
   }
   for (const docker::PortBinding& each : docker::CreateRequest(spec).portBindings()) {
     if (each.port.ends_with("/tcp"))
@@ -59,11 +71,16 @@ base::Task<UsedPorts> probePorts(base::Loop& loop, std::string id, std::string i
 // A published port may be unused, as that of a debugger is. A predecessor that was stopped is
 // assumed to have used one. Returns 0 if no port is missing.
 uint16_t missingPort(const UsedPorts& own, const UsedPorts& before, bool isStopped) {
+  const auto has = [](const UsedPorts& all, const UsedPort& port) {
+    return std::ranges::any_of(all, [&port](const UsedPort& each) {
+      return each.number == port.number && each.use == port.use;
+    });
+  };
   for (const UsedPort& port : own) {
-    const bool isNew = std::ranges::count(before, port.number, &UsedPort::number) == 0;
     const auto hasServed = [&](const UsedPort& each) {
-      return each.isOpen &&
-             (each.number == port.number || (isNew && !each.use.empty() && each.use == port.use));
+      const bool isReplaced =
+          !each.use.empty() && each.use == port.use && !has(own, each) && !has(before, port);
+      return each.isOpen && (each.number == port.number || isReplaced);
     };
     if (!port.isOpen && std::ranges::any_of(before, hasServed)) return port.number;
   }
