@@ -172,6 +172,14 @@ Test(build_output, a_secret_is_hidden_wherever_the_writes_split_it) {
   }
 }
 
+Test(build_output, a_color_code_does_not_reveal_a_secret) {
+  apps::Redaction redaction;
+  redaction.add("supersecret");
+  apps::BuildOutput output(redaction);
+  output.append("\x1b[31mred\x1b[0m super\x1b[01;31m\x1b[Ksecret\n");
+  cr_expect_eq(output.read(0).text, "red ***\n");
+}
+
 Test(build_output, the_last_mebibyte_is_kept_with_its_offsets) {
   apps::BuildOutput output;
   for (int i = 0; i < 2000; i++) output.append(std::string(999, 'x') + "\n");

@@ -1,5 +1,7 @@
 #include "workloads/apps/model/build.h"
 
+#include <re2/re2.h>
+
 #include <algorithm>
 
 #include "base/size.h"
@@ -51,6 +53,9 @@ void BuildOutput::append(std::string_view bytes) {
 }
 
 void BuildOutput::addLine(std::string line) {
+  // A color code inside a secret would keep it from being hidden.
+  static const RE2 escapeSequence("\x1b\\[[0-?]*[ -/]*[@-~]", RE2::Latin1);
+  RE2::GlobalReplace(&line, escapeSequence, "");
   // The line is cut afterwards, so that the cut shows no part of a secret.
   line = redaction_.apply(std::move(line)).substr(0, maxBuildLine);
   if (!base::isText(line))
