@@ -1,7 +1,5 @@
 #include "operations/cleanup/cleaner.h"
 
-#include <sys/statvfs.h>
-
 #include <algorithm>
 #include <fstream>
 #include <sstream>
@@ -21,21 +19,6 @@ constexpr std::chrono::seconds passDelay(2), passEvery(60);
 constexpr int pressureMargin = 10;           // percentage points
 constexpr int64_t lastUsePrecision = 1'800;  // seconds, in the file
 
-// Blocks. Returns the highest use of space or inodes.
-int fullestOf(const std::vector<std::string>& directories) {
-  double fullest = 0;
-  for (const std::string& each : directories) {
-    struct statvfs disk {};
-    if (::statvfs(each.c_str(), &disk) != 0) continue;
-    const auto used = static_cast<double>(disk.f_blocks - disk.f_bfree);
-    if (used > 0) fullest = std::max(fullest, used / (used + static_cast<double>(disk.f_bavail)));
-    if (disk.f_files > 0)
-      fullest = std::max(
-          fullest, 1 - static_cast<double>(disk.f_favail) / static_cast<double>(disk.f_files));
-  }
-  return static_cast<int>(fullest * 100);
-}
-
 std::string nameOfCopy(const Copy& copy) {
   return !copy.tags.empty()      ? *copy.tags.begin()
          : !copy.digests.empty() ? copy.digests.front()
@@ -53,10 +36,12 @@ bool differsMuch(const Ledger& one, const Ledger& other) {
 
 }  // namespace
 
-Cleaner::Cleaner(catalog::Context& c, const NeededImages& needed, apps::BuiltImages& built,
-                 const CleanupSettings& settings, const std::string& stateDir)
+Cleaner::Cleaner(catalog::Context& c, const NeededImages& needed, DiskUse& disk,
+                 apps::BuiltImages& built, const CleanupSettings& settings,
+                 const std::string& stateDir)
     : c_(c),
       needed_(needed),
+      disk_(disk),
       built_(built),
       settings_(settings),
       ledgerPath_(stateDir + "/images.json"),
@@ -180,20 +165,6 @@ base::Task<base::Status> Cleaner::remove(Candidate candidate, const CleanupSetti
   co_return base::Status();
 }
 
-base::Task<int> Cleaner::usedPercent() {
-  if (directories_.empty()) {
-    const catalog::NodeReply info =
-        co_await c_.nodeClient.get(catalog::NodeClient::here(), "/info");
-    if (!info.done) co_return 0;
-    directories_.emplace_back(base::text(base::parseJson(info.body), "DockerRootDir"));
-    // The engine does not tell where a containerd of the system has its data.
-    if (info.body.find("io.containerd.snapshotter.") != std::string::npos)
-      directories_.emplace_back("/var/lib/containerd");
-  }
-  auto measure = [directories = directories_] { return fullestOf(directories); };
-  co_return co_await base::offload(c_.loop, std::move(measure));
-}
-
 base::Task<> Cleaner::trimBuildCache() {
   if (settings_.cleanupBuildCache == 0) co_return;
   // API 1.48 has renamed the parameter.
@@ -278,7 +249,7 @@ base::Task<> Cleaner::reconcile() {
                 [](const Candidate& each) { return each.verdict.action == Verdict::Action::keep; });
   if (settings_.cleanupMode == Mode::off) all.clear();
   int used = 0;
-  if (!all.empty()) used = co_await usedPercent();
+  if (!all.empty()) used = co_await disk_.usedPercent();
   const bool isFull = used >= settings_.cleanupAbove;
   for (const Candidate& each : all) {
     const bool needsRoom = isFull && used > settings_.cleanupAbove - pressureMargin;
@@ -287,7 +258,7 @@ base::Task<> Cleaner::reconcile() {
     if (!removed.ok() && removed.code() != 409)
       c_.log.warn("failed to remove an image", {{"id", each.copy.id}, {"reason", removed.why()}});
     // Images share layers, so their sizes say little.
-    if (needsRoom) used = co_await usedPercent();
+    if (needsRoom) used = co_await disk_.usedPercent();
   }
   if (settings_.cleanupMode != Mode::off) {
     co_await removeUnusedNames();

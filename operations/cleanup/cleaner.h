@@ -9,6 +9,7 @@
 
 #include "base/keyed_lock.h"
 #include "clients/api/cleanup.h"
+#include "operations/cleanup/disk_use.h"
 #include "operations/cleanup/needed_images.h"
 #include "operations/cleanup/plan.h"
 #include "workloads/apps/built_images.h"
@@ -18,7 +19,7 @@ namespace cleanup {
 class Cleaner {
  public:
   // All must outlive it.
-  Cleaner(catalog::Context& c, const NeededImages& needed, apps::BuiltImages& built,
+  Cleaner(catalog::Context& c, const NeededImages& needed, DiskUse& disk, apps::BuiltImages& built,
           const CleanupSettings& settings, const std::string& stateDir);
 
   // Something may no longer be needed.
@@ -44,18 +45,17 @@ class Cleaner {
   base::Task<base::Status> remove(Candidate candidate, const CleanupSettings& settings);
   base::Task<> removeUnusedNames();
   base::Task<> trimBuildCache();
-  base::Task<int> usedPercent();
   base::Task<> saveLedger();
 
   catalog::Context& c_;
   const NeededImages& needed_;
+  DiskUse& disk_;
   apps::BuiltImages& built_;
   const CleanupSettings& settings_;
   const std::string ledgerPath_;
   Ledger ledger_, saved_;
   std::map<std::string, base::Time> unusedNames_;  // of built images, and since when
   base::KeyedLock locks_;
-  std::vector<std::string> directories_;  // in which the engine stores images
   uint64_t removed_ = 0;
   catalog::Controller controller_;
 };

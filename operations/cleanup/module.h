@@ -14,6 +14,7 @@ struct Module {
   Module(catalog::Context& c, orchestrator::Module& orchestrator, services::Module& services,
          apps::Module& apps, const CleanupSettings& settings, const std::string& stateDir);
 
+  DiskUse disk;
   NeededImages needed;
   Cleaner cleaner;
   LargeLogs logs;
