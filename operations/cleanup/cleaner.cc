@@ -16,7 +16,6 @@ namespace cleanup {
 namespace {
 
 constexpr std::chrono::seconds passDelay(2), passEvery(60);
-constexpr int pressureMargin = 10;           // percentage points
 constexpr int64_t lastUsePrecision = 1'800;  // seconds, in the file
 
 std::string nameOfCopy(const Copy& copy) {
@@ -222,18 +221,24 @@ base::Task<> Cleaner::removeUnusedNames() {
 }
 
 // No registry has a built image, so one copy is too few. Tasks ask for it by its name, which a copy
-// for another stack with the same sources does not have.
+// for another stack with the same sources does not have. A node with a full disk can
+// remove its copy once two others have one.
 base::Task<> Cleaner::restoreCopies() {
   const auto needed = needed_.namesOfServices();
   const Inventory inventory = needed_.inventory();
-  std::map<std::string, size_t> copiesByTag;
+  std::map<std::string, size_t> copiesByTag, copiesWithRoom;
   for (const auto& [content, copy] : inventory) {
-    for (const std::string& tag : copy.tags) copiesByTag[tag]++;
+    for (const std::string& tag : copy.tags) {
+      copiesByTag[tag]++;
+      copiesWithRoom[tag] += !copy.isOnFullDisk;
+    }
   }
   for (const auto& [content, copy] : inventory) {
     if (copy.node != c_.nodes.self()) continue;
     for (const std::string& tag : copy.tags) {
-      if (!docker::isBuiltImage(tag) || !needed.contains(tag) || copiesByTag[tag] > 1) continue;
+      const bool handsOver = copy.isOnFullDisk && copiesWithRoom[tag] < copiesOfNeededImage;
+      if (!docker::isBuiltImage(tag) || !needed.contains(tag)) continue;
+      if (copiesByTag[tag] >= copiesOfNeededImage && !handsOver) continue;
       const base::Status copied = co_await base::statusOf(built_.secure(tag, ""));
       if (!copied.ok())
         c_.log.warn("a built image has only one copy", {{"image", tag}, {"reason", copied.why()}});
@@ -244,21 +249,19 @@ base::Task<> Cleaner::restoreCopies() {
 base::Task<> Cleaner::reconcile() {
   const base::KeyedLock::Guard lock = co_await locks_.acquire("cleanup", "pass");
   if (!whyNotNow().empty()) co_return;
+  bool needsRoom = co_await disk_.measure();
+  if (needsRoom && !disk_.countsAsFull(c_.nodes.self())) controller_.wakeAfter(DiskUse::knownAfter);
   std::vector<Candidate> all = survey(settings_);
   std::erase_if(all,
                 [](const Candidate& each) { return each.verdict.action == Verdict::Action::keep; });
   if (settings_.cleanupMode == Mode::off) all.clear();
-  int used = 0;
-  if (!all.empty()) used = co_await disk_.usedPercent();
-  const bool isFull = used >= settings_.cleanupAbove;
   for (const Candidate& each : all) {
-    const bool needsRoom = isFull && used > settings_.cleanupAbove - pressureMargin;
     if (each.verdict.action != Verdict::Action::remove && !needsRoom) continue;
     const base::Status removed = co_await remove(each, settings_);
     if (!removed.ok() && removed.code() != 409)
       c_.log.warn("failed to remove an image", {{"id", each.copy.id}, {"reason", removed.why()}});
     // Images share layers, so their sizes say little.
-    if (needsRoom) used = co_await disk_.usedPercent();
+    if (needsRoom) needsRoom = co_await disk_.measure();
   }
   if (settings_.cleanupMode != Mode::off) {
     co_await removeUnusedNames();

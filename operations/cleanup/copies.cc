@@ -1,6 +1,7 @@
 #include "operations/cleanup/copies.h"
 
 #include <algorithm>
+#include <tuple>
 
 #include "base/hash.h"
 
@@ -20,7 +21,8 @@ bool hasDigestsOf(const Copy& other, const Copy& copy) {
 
 std::vector<Copy> earlierCopies(const Inventory& inventory, const Copy& copy) {
   const auto rankOf = [](const Copy& each) {
-    return std::pair(base::hashOf(each.node.text(), base::hashOf(each.content)), each.node);
+    return std::tuple(each.isOnFullDisk, base::hashOf(each.node.text(), base::hashOf(each.content)),
+                      each.node);
   };
   std::vector<Copy> earlier;
   const auto [first, last] = inventory.equal_range(copy.content);

@@ -21,6 +21,7 @@ struct Copy {
   std::set<std::string> tags = {};  // without those that mean another image by now
   std::vector<std::string> digests = {};
   bool isPinnedById = false;  // a service or a revision has its ID as the digest of its image
+  bool isOnFullDisk = false;  // such copies come last
 };
 // The images of the nodes that are up, by their content.
 using Inventory = std::multimap<std::string, Copy>;

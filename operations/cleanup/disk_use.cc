@@ -5,9 +5,12 @@
 #include <algorithm>
 
 #include "base/offload.h"
+#include "cluster/catalog/full_disk.h"
 
 namespace cleanup {
 namespace {
+
+constexpr int pressureMargin = 10;  // percentage points
 
 // Blocks. Returns the highest use of space or inodes.
 int fullestOf(const std::vector<std::string>& directories) {
@@ -26,6 +29,7 @@ int fullestOf(const std::vector<std::string>& directories) {
 
 }  // namespace
 
+// Returns 0 while the engine does not respond.
 base::Task<int> DiskUse::usedPercent() {
   if (directories_.empty()) {
     const catalog::NodeReply info =
@@ -38,6 +42,26 @@ base::Task<int> DiskUse::usedPercent() {
   }
   auto measure = [directories = directories_] { return fullestOf(directories); };
   co_return co_await base::offload(c_.loop, std::move(measure));
+}
+
+base::Task<bool> DiskUse::measure() {
+  const int used = co_await usedPercent();
+  const bool isFull =
+      fullSince_ ? used > settings_.cleanupAbove - pressureMargin : used >= settings_.cleanupAbove;
+  const bool isPublished = catalog::hasFullDisk(c_.records, c_.nodes.self());
+  if (!isFull) {
+    fullSince_.reset();
+    if (isPublished) c_.records.erase(catalog::fullDiskRecord);
+  } else if (!fullSince_ || !isPublished) {
+    fullSince_ = c_.loop.now();
+    c_.records.put(catalog::fullDiskRecord, "{}");
+  }
+  co_return isFull;
+}
+
+bool DiskUse::countsAsFull(const cluster::NodeId& node) const {
+  if (!catalog::hasFullDisk(c_.records, node)) return false;
+  return node != c_.nodes.self() || (fullSince_ && c_.loop.now() - *fullSince_ >= knownAfter);
 }
 
 }  // namespace cleanup

@@ -63,8 +63,8 @@ base::Task<api::Cleanup> cleanUp(catalog::Context& c, Cleaner& cleaner, docker::
 
 Module::Module(catalog::Context& c, orchestrator::Module& orchestrator, services::Module& services,
                apps::Module& apps, const CleanupSettings& settings, const std::string& stateDir)
-    : disk(c),
-      needed(c, services.directory, apps.stacks),
+    : disk(c, settings),
+      needed(c, services.directory, apps.stacks, disk),
       cleaner(c, needed, disk, apps.builtImages, settings, stateDir),
       logs(c) {
   orchestrator.images.onArrival(std::bind_front(&Cleaner::noteArrival, &cleaner));

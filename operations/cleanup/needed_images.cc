@@ -47,6 +47,7 @@ Inventory NeededImages::inventory() const {
                         Copy copy{node.id, key.substr(catalog::imageKind.prefix.size()), ""};
                         copy.content = contentOf(copy.id);
                         copy.isPinnedById = pinned.contains(copy.id);
+                        copy.isOnFullDisk = disk_.countsAsFull(node.id);
                         for (size_t i = 0; i < facts->names.size(); i++) {
                           const std::string& name = facts->names[i];
                           if (i >= facts->tags) {

@@ -7,6 +7,7 @@
 #include <string>
 
 #include "operations/cleanup/copies.h"
+#include "operations/cleanup/disk_use.h"
 #include "workloads/apps/stacks.h"
 
 namespace cleanup {
@@ -18,8 +19,8 @@ class NeededImages {
  public:
   // All must outlive it.
   NeededImages(const catalog::Context& c, const services::ServiceDirectory& services,
-               const apps::Stacks& stacks)
-      : c_(c), services_(services), stacks_(stacks) {}
+               const apps::Stacks& stacks, const DiskUse& disk)
+      : c_(c), services_(services), stacks_(stacks), disk_(disk) {}
 
   // Throws like ofServices().
   Inventory inventory() const;
@@ -40,6 +41,7 @@ class NeededImages {
   const catalog::Context& c_;
   const services::ServiceDirectory& services_;
   const apps::Stacks& stacks_;
+  const DiskUse& disk_;
   // The names of images, by the ID of a revision's content, which never changes.
   mutable std::map<std::string, std::set<std::string>> revisions_;
 };

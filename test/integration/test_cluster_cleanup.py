@@ -2,7 +2,7 @@
 
 import pytest
 from harness import plugin
-from harness.cluster import clustered
+from harness.cluster import await_agreement, clustered
 from harness.engine import wait_until
 from harness.stacks import run_in
 
@@ -106,3 +106,27 @@ def test_a_copy_by_digest_is_removed_when_no_service_needs_it(cluster):
     wait_until(lambda: plugin.run(one, "cleanup") and not any(node.has_image(each) for node, each in ids.items()),
                30, every=0.5, what=lambda: plugin.run(one, "cleanup", "--dry-run"))
     assert one.has_image(image)
+
+
+def test_a_node_with_a_full_disk_hands_its_copy_to_the_others(cluster):
+    one, two, third = cluster
+    image = "drover.invalid/large/web:1"
+    usual = [each.command for each in cluster]
+
+    def restart(commands):
+        for node, command in zip(cluster, commands):
+            node.stop()
+            node.command = command
+            node.start()
+        await_agreement(cluster, 30)
+
+    # The nodes share one disk, so each gets its own limit.
+    restart([*command, f"--cleanup-above={limit}"] for command, limit in zip(usual, (1, 100, 100)))
+    try:
+        one.docker("service", "create", "--detach", "--no-resolve-image", "--replicas=0", "--name=large", image)
+        build(one.direct, image)
+        wait_until(lambda: [each.has_image(image) for each in cluster] == [False, True, True], 180, every=1,
+                   what=lambda: plugin.run(one, "cleanup", "--dry-run"))
+    finally:
+        one.docker("service", "rm", "large")
+        restart(usual)

@@ -4,6 +4,7 @@
 
 #include "base/fault.h"
 #include "base/url.h"
+#include "cluster/catalog/full_disk.h"
 #include "docker/built_image.h"
 #include "docker/image_content.h"
 #include "workloads/apps/model/json_edit.h"
@@ -77,10 +78,10 @@ base::Task<BuiltImage> BuiltImages::adopt(std::string tag, bool isAdmins) {
 }
 
 base::Task<> BuiltImages::copy(std::string image, cluster::Node from, cluster::Node to,
-                               std::string& error, size_t& copies) {
+                               std::string& error, std::vector<cluster::Node>& copies) {
   try {
     co_await orchestrator_.images.send(std::move(image), std::move(from), to);
-    copies++;
+    copies.push_back(std::move(to));
   } catch (const std::exception& failure) {
     error = "node " + to.name + ": " + failure.what();
   }
@@ -98,9 +99,8 @@ base::Task<> BuiltImages::secure(std::string image, std::string name) {
       if (isLive(each.second)) busy.insert(each.second.node);
     }
   }
-  size_t copies = holders.up.size();
+  std::vector<cluster::Node> copies = holders.up, others;
   std::string error;
-  std::vector<cluster::Node> others;
   base::Scope copying(base::tellFaults(site_.context.log, "built images"));
   for (const cluster::Node& node : site_.context.nodes.nodes()) {
     if (!node.up || std::ranges::count(holders.up, node.id, &cluster::Node::id) > 0) continue;
@@ -111,10 +111,18 @@ base::Task<> BuiltImages::secure(std::string image, std::string name) {
     }
   }
   while (!copying.empty()) co_await copying.taskEnded().wait();
+  const auto hasRoom = [this](const cluster::Node& node) {
+    return !catalog::hasFullDisk(site_.context.records, node.id);
+  };
+  std::ranges::stable_partition(others, hasRoom);
   for (const cluster::Node& node : others) {
-    if (copies < 2) co_await copy(image, holders.up.front(), node, error, copies);
+    // A deploy does not wait for a third copy.
+    const bool relievesOther =
+        name.empty() && hasRoom(node) && std::ranges::count_if(copies, hasRoom) < 2;
+    if (copies.size() < 2 || relievesOther)
+      co_await copy(image, holders.up.front(), node, error, copies);
   }
-  if (copies < 2 && !error.empty())
+  if (copies.size() < 2 && !error.empty())
     throw base::ApiError(503, "cannot store a second copy of image " + image + ": " + error);
 }
 

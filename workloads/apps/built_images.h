@@ -29,6 +29,7 @@ class BuiltImages {
   base::Task<BuiltImage> adopt(std::string tag, bool isAdmins);
 
   // Copies the image to the nodes that run the service, or else to one other node that is up.
+  // Without a service, it also makes two copies on nodes whose disks are not full, if it can.
   base::Task<> secure(std::string image, std::string service);
   // Copies an image to this node if only other nodes have it.
   base::Task<> fetch(std::string image);
@@ -39,7 +40,7 @@ class BuiltImages {
   base::Task<catalog::NodeReply> inspect(cluster::Node node, const std::string& image) const;
   base::Task<catalog::Locator::Holders> holdersOf(const std::string& image) const;
   base::Task<> copy(std::string image, cluster::Node from, cluster::Node to, std::string& error,
-                    size_t& copies);
+                    std::vector<cluster::Node>& copies);
 
   Site site_;
   orchestrator::Module& orchestrator_;
