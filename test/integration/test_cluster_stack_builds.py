@@ -203,6 +203,21 @@ def test_a_commit_whose_step_found_no_space_is_tried_again(one, git):
     wait_until(lambda: [each["State"] for each in builds(one)].count("failed") >= 2, 90, what=lambda: builds(one))
 
 
+def test_a_failed_poll_is_reported_while_the_last_commit_has_an_error(cluster, git):
+    one = cluster[0]
+
+    def reports():
+        return sum(each.log().count("failed to deploy a stack") for each in cluster)
+
+    git.commit("gone", project(1))
+    deploy(one, "shop", "--git", git.url("gone"), "--ca", git.ca, "--poll=5s")
+    before = reports()
+    git.commit("gone", project(2, "RUN false"))
+    wait_until(lambda: reports() == before + 1, 90)
+    (git.root / "gone").rename(git.root / "moved")
+    wait_until(lambda: reports() == before + 2, 30)
+
+
 def test_a_node_that_has_just_restarted_takes_no_other_for_lost(cluster, git, build_on):
     for number, node in enumerate(cluster):
         other = cluster[number - 1]

@@ -53,6 +53,7 @@ void GitSync::requireLink(const std::string& stack) const {
 
 void GitSync::poll() {
   std::erase_if(polledAt_, [this](const auto& each) { return !stacks_.find(each.first); });
+  std::erase_if(unreachable_, [this](const std::string& each) { return !stacks_.find(each); });
   if (!site_.context.leadership.hasQuorum()) return;
   const base::Time now = site_.context.loop.now();
   for (const auto& [name, stack] : stacks_.all()) {
@@ -139,6 +140,7 @@ base::Task<> GitSync::syncNewCommit(std::string name) {
   bool isDeploying = false;
   try {
     const Git::Head head = co_await git_.resolve(stack.git->remote);
+    unreachable_.erase(name);
     // Another node is deploying this commit, or a user is linking the stack to another source.
     if (const std::optional<StackBuild> build = builds_.runningOf(name);
         build && (build->commit == head.commit || build->source != stack.git->remote.text()))
@@ -171,7 +173,10 @@ base::Task<> GitSync::syncNewCommit(std::string name) {
     } else if (stack.git->hasErrorOfCommit()) {
       // The next sync that reaches the server would clear this error, and skip the failed commit.
       if (awaitsImages && !stack.current().commit.ends_with("@" + commit)) commit.clear();
-      if (!isDeploying && stack.git->poll.count() > 0) throw;
+      if (!isDeploying && stack.git->poll.count() > 0) {
+        if (unreachable_.insert(name).second) reportFailure_(name, error);
+        co_return;
+      }
     }
   }
   if (error != stack.git->error) co_await recordResult(stack, commit, error);

@@ -46,6 +46,8 @@ class GitSync : public services::GitStacks {
   std::map<std::string, base::Time> polledAt_;  // by stack
   std::map<std::string, bool> syncing_;         // stacks, and whether to look once more
   std::set<std::string> requested_;             // stacks whose next sync a webhook has asked for
+  std::set<std::string>
+      unreachable_;  // stacks whose Error is a commit's, and whose poll has failed
   catalog::Controller controller_;
   base::Scope tasks_;
 };
