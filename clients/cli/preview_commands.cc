@@ -42,7 +42,10 @@ int listPreviews(Context& context) {
              {"EXPIRES", expiry},
              {"ERROR", &api::Preview::error}});
   if (!all.error.empty()) printWarnings(context, {all.error});
-  for (const api::Preview& each : all.previews) printWarnings(context, each.warnings);
+  for (const api::Preview& each : all.previews) {
+    for (const std::string& warning : each.warnings)
+      printWarnings(context, {"at the last deploy of " + each.stack + ": " + warning});
+  }
   return exitSuccess;
 }
 
