@@ -114,7 +114,7 @@ base::Task<> BuiltImages::secure(std::string image, std::string name) {
   const auto hasRoom = [this](const cluster::Node& node) {
     return !catalog::hasFullDisk(site_.context.records, node.id);
   };
-  std::ranges::stable_partition(others, hasRoom);
+  std::stable_partition(others.begin(), others.end(), hasRoom);
   for (const cluster::Node& node : others) {
     // A deploy does not wait for a third copy.
     const bool relievesOther =
