@@ -208,6 +208,25 @@ def test_a_route_to_an_idle_port_can_be_added_but_cannot_replace_one_that_serves
     assert answering(one, "shop.example") == "2"
 
 
+def test_labels_for_a_proxy_on_the_hosts_network_fail_no_update(cluster, compose, tmp_path):
+    one = cluster[0]
+    file = SHOP.split("      io.drover.lb")[0] + f"""      io.drover.node: {one.name}
+      io.drover.update.deadline: 8s
+      traefik.enable: "true"
+      traefik.http.routers.own.rule: Host(`own.example`)
+"""
+    wait_until(lambda: ":80 " not in one.host.run("ss", "-ltn"), 30)
+    one.direct.docker("run", "--detach", "--init", "--name=proxy", "--network=host", "busybox", "httpd", "-f")
+    try:
+        write(tmp_path, {"compose.yaml": file})
+        assert compose(one, "up", "--wait", VERSION="1").returncode == 0
+        wait_until(lambda: "another program listens" in plugin.drover(one, "lb", "ls"), 30)
+        write(tmp_path, {"compose.yaml": file + "      traefik.http.routers.own.middlewares: auth@file\n"})
+        assert compose(one, "up", "--detach", VERSION="2").returncode == 0
+    finally:
+        one.direct.docker("rm", "--force", "proxy")
+
+
 def test_an_update_can_add_a_port_beside_an_existing_one(one, compose, tmp_path):
     assert compose(one, "up", "--wait", VERSION="1").returncode == 0
     write(tmp_path, {"compose.yaml": SHOP.replace('"8080:80"', '"8079:81", "8080:80"')})

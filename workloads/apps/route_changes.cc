@@ -247,12 +247,11 @@ std::string routeLostBySuccessor(const std::string& container, const docker::Cre
   for (const labels::Router& router : earlier.own.routers) {
     std::string loss = whatRouterLoses(router, earlier, later);
     // The state of a route can change while its containers are replaced.
-    if (!loss.empty() && (balancer.keepsEntries({}) || balancer.isServing(router.name)))
-      return loss;
+    if (!loss.empty() && (balancer.hasEntryPorts() || balancer.isServing(router.name))) return loss;
   }
   const std::string broken = firstNew(whyOthersFail(after, foreign, balancer.entries()),
                                       whyOthersFail(before, foreign, balancer.entries()));
-  if (broken.empty() || !balancer.keepsEntries({})) return {};
+  if (broken.empty() || !balancer.hasEntryPorts()) return {};
   return "a definition that another container uses: " + broken +
          "; correct the label, or keep the old definition until no container uses it";
 }
