@@ -76,10 +76,6 @@ struct Parts : Foundation {
     for (const std::string& each : pools.warnings()) warn("pools", "pool", each);
     for (const providers::Failure& each : providers.failures())
       warn(each.kind + "s", each.kind, each.text());
-    for (const std::string& each : cleanup.logs.warnings())
-      all.push_back(diagnosis::warning(
-          "logs", each,
-          "set max-size in the container's logging options or in daemon.json, and recreate it"));
     for (const std::string& each : apps.builds.warnings())
       all.push_back(diagnosis::warning(
           "builds", each,
@@ -87,7 +83,8 @@ struct Parts : Foundation {
     return all;
   }
 
-  // The leader watches the images, so only it knows of a check that fails.
+  // What only this node knows: the sizes of its logs, and as the leader, the image checks that
+  // fail.
   diagnosis::Findings nodeFindings() const {
     diagnosis::Findings all;
     for (const auto& warnings : {services.imageWatch.warnings(), rollouts.updates.warnings()}) {
@@ -96,6 +93,10 @@ struct Parts : Foundation {
             "image-watch", each,
             "correct that cause; a private registry needs \"docker drover registry add\""));
     }
+    for (const std::string& each : cleanup.logs.warnings())
+      all.push_back(diagnosis::warning(
+          "logs", each,
+          "set max-size in the container's logging options or in daemon.json, and recreate it"));
     return all;
   }
 

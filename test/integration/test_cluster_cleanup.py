@@ -108,6 +108,21 @@ def test_a_copy_by_digest_is_removed_when_no_service_needs_it(cluster):
     assert one.has_image(image)
 
 
+def test_doctor_names_the_large_log_of_another_node(cluster):
+    one, two, _ = cluster
+    own = two.direct.docker("create", "--name=verbose", "--log-driver=json-file", "busybox")
+    try:
+        root = two.direct.docker("info", "--format={{.DockerRootDir}}")
+        two.host.run("truncate", "--size=120M", f"{root}/containers/{own}/{own}-json.log")
+        # A node measures the logs soon after its start, and then every five minutes.
+        two.stop()
+        two.start()
+        wait_until(lambda: any(two.name in line and "log of container verbose" in line
+                               for line in plugin.run(one, "doctor", status=None)[0].splitlines()), 60, every=1)
+    finally:
+        two.direct.docker("rm", "verbose")
+
+
 def test_a_node_with_a_full_disk_hands_its_copy_to_the_others(cluster):
     one, two, third = cluster
     image = "drover.invalid/large/web:1"
