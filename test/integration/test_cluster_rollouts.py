@@ -215,9 +215,11 @@ def test_labels_for_a_proxy_on_the_hosts_network_fail_no_update(cluster, compose
       traefik.enable: "true"
       traefik.http.routers.own.rule: Host(`own.example`)
 """
-    wait_until(lambda: ":80 " not in one.host.run("ss", "-ltn"), 30)
+    one.stop()  # HAProxy keeps its ports for a while after its last route
     one.direct.docker("run", "--detach", "--init", "--name=proxy", "--network=host", "busybox", "httpd", "-f")
     try:
+        one.start()
+        await_agreement(cluster, 30)
         write(tmp_path, {"compose.yaml": file})
         assert compose(one, "up", "--wait", VERSION="1").returncode == 0
         wait_until(lambda: "another program listens" in plugin.drover(one, "lb", "ls"), 30)
