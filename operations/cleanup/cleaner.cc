@@ -16,6 +16,7 @@ namespace cleanup {
 namespace {
 
 constexpr std::chrono::seconds passDelay(2), passEvery(60);
+constexpr std::chrono::seconds handOverEvery(20), handOverAgainAfter(3'600);
 constexpr int64_t lastUsePrecision = 1'800;  // seconds, in the file
 
 std::string nameOfCopy(const Copy& copy) {
@@ -221,27 +222,43 @@ base::Task<> Cleaner::removeUnusedNames() {
 }
 
 // No registry has a built image, so one copy is too few. Tasks ask for it by its name, which a copy
-// for another stack with the same sources does not have. A node with a full disk can
-// remove its copy once two others have one.
+// for another stack with the same sources does not have.
 base::Task<> Cleaner::restoreCopies() {
   const auto needed = needed_.namesOfServices();
   const Inventory inventory = needed_.inventory();
-  std::map<std::string, size_t> copiesByTag, copiesWithRoom;
+  std::map<std::string, size_t> copiesByTag;
   for (const auto& [content, copy] : inventory) {
-    for (const std::string& tag : copy.tags) {
-      copiesByTag[tag]++;
-      copiesWithRoom[tag] += !copy.isOnFullDisk;
-    }
+    for (const std::string& tag : copy.tags) copiesByTag[tag]++;
   }
   for (const auto& [content, copy] : inventory) {
     if (copy.node != c_.nodes.self()) continue;
     for (const std::string& tag : copy.tags) {
-      const bool handsOver = copy.isOnFullDisk && copiesWithRoom[tag] < copiesOfNeededImage;
-      if (!docker::isBuiltImage(tag) || !needed.contains(tag)) continue;
-      if (copiesByTag[tag] >= copiesOfNeededImage && !handsOver) continue;
+      if (!docker::isBuiltImage(tag) || !needed.contains(tag) || copiesByTag[tag] > 1) continue;
       const base::Status copied = co_await base::statusOf(built_.secure(tag, ""));
       if (!copied.ok())
         c_.log.warn("a built image has only one copy", {{"image", tag}, {"reason", copied.why()}});
+    }
+  }
+}
+
+// One image at a time, so that the other nodes can report their space before the next one.
+base::Task<> Cleaner::handOverCopy() {
+  if (c_.loop.now() < nextHandover_) co_return;
+  const std::vector<Candidate> all = survey(settings_);
+  for (const Candidate& each : all) {
+    if (!each.verdict.awaitsCopies) continue;
+    for (const std::string& tag : each.copy.tags) {
+      try {
+        const bool isCopied = co_await built_.copyToNodeWithRoom(tag);
+        if (!isCopied) continue;
+        nextHandover_ = c_.loop.now() + handOverEvery;
+        controller_.wakeAt(nextHandover_);
+      } catch (const std::exception& error) {
+        nextHandover_ = c_.loop.now() + handOverAgainAfter;
+        c_.log.warn("failed to copy an image to a node with room",
+                    {{"image", tag}, {"reason", error.what()}});
+      }
+      co_return;
     }
   }
 }
@@ -269,6 +286,7 @@ base::Task<> Cleaner::reconcile() {
   }
   co_await saveLedger();
   co_await restoreCopies();
+  if (needsRoom && settings_.cleanupMode != Mode::off) co_await handOverCopy();
 }
 
 base::Task<std::vector<api::CleanedImage>> Cleaner::runNow(bool isDryRun, bool takesAll) {

@@ -42,6 +42,7 @@ class Cleaner {
   base::Task<> recordArrival(std::string image, bool isPulled);
   base::Task<> reconcile();
   base::Task<> restoreCopies();
+  base::Task<> handOverCopy();
   base::Task<base::Status> remove(Candidate candidate, const CleanupSettings& settings);
   base::Task<> removeUnusedNames();
   base::Task<> trimBuildCache();
@@ -56,6 +57,7 @@ class Cleaner {
   Ledger ledger_, saved_;
   std::map<std::string, base::Time> unusedNames_;  // of built images, and since when
   base::KeyedLock locks_;
+  base::Time nextHandover_;
   uint64_t removed_ = 0;
   catalog::Controller controller_;
 };

@@ -16,8 +16,8 @@ class DiskUse {
   // All must outlive it.
   DiskUse(catalog::Context& c, const CleanupSettings& settings) : c_(c), settings_(settings) {}
 
-  // Returns whether this node's disk is full, and tells the other nodes. A disk is full from
-  // cleanup_above on, until its use is ten points lower.
+  // Returns whether this node's disk is full, and tells the other nodes its space. A disk is full
+  // from cleanup_above on, until its use is ten points lower.
   base::Task<bool> measure();
   // This node counts its own disk as full only when the others have had time to learn that. Nodes
   // that fill up together would otherwise each rely on the others' copies.
@@ -25,8 +25,6 @@ class DiskUse {
   static constexpr std::chrono::seconds knownAfter{15};
 
  private:
-  base::Task<int> usedPercent();
-
   catalog::Context& c_;
   const CleanupSettings& settings_;
   std::optional<base::Time> fullSince_;

@@ -39,6 +39,7 @@ Inventory NeededImages::inventory() const {
   Inventory all;
   for (const cluster::Node& node : c_.nodes.nodes()) {
     if (!node.up) continue;
+    const bool isFull = disk_.countsAsFull(node.id);
     c_.records.eachOf(node.id, catalog::imageKind.prefix,
                       [&](const std::string& key, const cluster::Record& record) {
                         const std::optional<catalog::ImageFacts> facts =
@@ -47,7 +48,7 @@ Inventory NeededImages::inventory() const {
                         Copy copy{node.id, key.substr(catalog::imageKind.prefix.size()), ""};
                         copy.content = contentOf(copy.id);
                         copy.isPinnedById = pinned.contains(copy.id);
-                        copy.isOnFullDisk = disk_.countsAsFull(node.id);
+                        copy.isOnFullDisk = isFull;
                         for (size_t i = 0; i < facts->names.size(); i++) {
                           const std::string& name = facts->names[i];
                           if (i >= facts->tags) {

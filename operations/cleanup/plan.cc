@@ -74,9 +74,12 @@ Verdict judge(const Copy& copy, const Usage& usage, const Inventory& inventory,
 
   Verdict verdict{removeForRoom, "nothing needs it", earlierCopies(inventory, copy)};
   const size_t wanted = copiesToKeep(copy, usage);
+  const std::chrono::seconds unused(now - usage.entry.lastUsed);
+  const std::chrono::milliseconds grace = graceOf(settings);
+  if (verdict.reliesOn.size() < wanted && usage.neededBy.empty())
+    return {keep, "it is in no registry, and this node keeps its last copy"};
   if (verdict.reliesOn.size() < wanted)
-    return {keep, usage.neededBy.empty() ? "it is in no registry, and this node keeps its last copy"
-                                         : usage.neededBy};
+    return {keep, usage.neededBy, {}, copy.isOnFullDisk && isBuilt(copy) && unused >= grace};
   verdict.reliesOn.resize(wanted);
   if (wanted > 0) verdict.reason = "other nodes keep it";
 
@@ -84,8 +87,6 @@ Verdict judge(const Copy& copy, const Usage& usage, const Inventory& inventory,
   if (isBuilt(copy) && usage.entry.wasNeeded && usage.neededBy.empty())
     return {remove, "no revision has it any more"};
   const std::chrono::milliseconds limit = settings.cleanupUnusedFor;
-  const std::chrono::seconds unused(now - usage.entry.lastUsed);
-  const std::chrono::milliseconds grace = graceOf(settings);
   if (unused < grace) return {keep, "it has been used in the last " + base::shortDuration(grace)};
   if ((limit.count() > 0 && unused >= limit) || (isBuilt(copy) && usage.neededBy.empty()))
     verdict.action = remove;

@@ -27,6 +27,7 @@ struct Verdict {
   Action action = Action::keep;
   std::string reason;
   std::vector<Copy> reliesOn = {};  // these must exist when it is removed
+  bool awaitsCopies = false;  // a built image on a full disk that could go if other nodes had it
 };
 
 // Returns whether the setting cleanup_keep matches the name.

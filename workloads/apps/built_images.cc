@@ -4,7 +4,6 @@
 
 #include "base/fault.h"
 #include "base/url.h"
-#include "cluster/catalog/full_disk.h"
 #include "docker/built_image.h"
 #include "docker/image_content.h"
 #include "workloads/apps/model/json_edit.h"
@@ -20,6 +19,16 @@ base::Task<catalog::NodeReply> BuiltImages::inspect(cluster::Node node,
 
 base::Task<catalog::Locator::Holders> BuiltImages::holdersOf(const std::string& image) const {
   return site_.context.locator.holders(catalog::Kind::image, base::encodeQueryValue(image));
+}
+
+catalog::DiskSpace BuiltImages::spaceOf(const cluster::Node& node) const {
+  return catalog::diskSpaceOf(site_.context.records, node.id);
+}
+
+std::vector<cluster::Node> BuiltImages::byFreeSpace(std::vector<cluster::Node> nodes) const {
+  std::ranges::stable_sort(nodes, {},
+                           [this](const cluster::Node& node) { return -spaceOf(node).free; });
+  return nodes;
 }
 
 base::Task<BuiltImage> BuiltImages::name(cluster::Node node, Result result) {
@@ -78,10 +87,10 @@ base::Task<BuiltImage> BuiltImages::adopt(std::string tag, bool isAdmins) {
 }
 
 base::Task<> BuiltImages::copy(std::string image, cluster::Node from, cluster::Node to,
-                               std::string& error, std::vector<cluster::Node>& copies) {
+                               std::string& error, size_t& copies) {
   try {
     co_await orchestrator_.images.send(std::move(image), std::move(from), to);
-    copies.push_back(std::move(to));
+    copies++;
   } catch (const std::exception& failure) {
     error = "node " + to.name + ": " + failure.what();
   }
@@ -99,31 +108,44 @@ base::Task<> BuiltImages::secure(std::string image, std::string name) {
       if (isLive(each.second)) busy.insert(each.second.node);
     }
   }
-  std::vector<cluster::Node> copies = holders.up, others;
+  const cluster::Node source = byFreeSpace(holders.up).front();
+  size_t copies = holders.up.size();
   std::string error;
+  std::vector<cluster::Node> others;
   base::Scope copying(base::tellFaults(site_.context.log, "built images"));
-  for (const cluster::Node& node : site_.context.nodes.nodes()) {
+  for (const cluster::Node& node : byFreeSpace(site_.context.nodes.nodes())) {
     if (!node.up || std::ranges::count(holders.up, node.id, &cluster::Node::id) > 0) continue;
     if (busy.contains(std::string(node.id.text()))) {
-      copying.spawn(copy(image, holders.up.front(), node, error, copies));
+      copying.spawn(copy(image, source, node, error, copies));
     } else {
       others.push_back(node);
     }
   }
   while (!copying.empty()) co_await copying.taskEnded().wait();
-  const auto hasRoom = [this](const cluster::Node& node) {
-    return !catalog::hasFullDisk(site_.context.records, node.id);
-  };
-  std::stable_partition(others.begin(), others.end(), hasRoom);
   for (const cluster::Node& node : others) {
-    // A deploy does not wait for a third copy.
-    const bool relievesOther =
-        name.empty() && hasRoom(node) && std::ranges::count_if(copies, hasRoom) < 2;
-    if (copies.size() < 2 || relievesOther)
-      co_await copy(image, holders.up.front(), node, error, copies);
+    if (copies < 2) co_await copy(image, source, node, error, copies);
   }
-  if (copies.size() < 2 && !error.empty())
+  if (copies < 2 && !error.empty())
     throw base::ApiError(503, "cannot store a second copy of image " + image + ": " + error);
+}
+
+base::Task<bool> BuiltImages::copyToNodeWithRoom(std::string image) {
+  const catalog::Locator::Holders holders = co_await holdersOf(image);
+  const auto isNotFull = [this](const cluster::Node& node) { return !spaceOf(node).isFull; };
+  if (holders.up.empty() || std::ranges::count_if(holders.up, isNotFull) >= 2) co_return false;
+  const cluster::Node source = byFreeSpace(holders.up).front();
+  const catalog::NodeReply found = co_await inspect(source, image);
+  const auto size = static_cast<int64_t>(base::number(base::parseJson(found.body), "Size"));
+  if (!found.done || !spaceOf(source).canTransfer(size)) co_return false;
+  std::vector<cluster::Node> targets = byFreeSpace(site_.context.nodes.nodes());
+  std::erase_if(targets, [&](const cluster::Node& node) {
+    return !node.up || !spaceOf(node).hasRoomFor(size) ||
+           std::ranges::count(holders.up, node.id, &cluster::Node::id) > 0;
+  });
+  // One further copy frees nothing, unless it is the second on a disk that is not full.
+  if (std::ssize(targets) + std::ranges::count_if(holders.up, isNotFull) < 2) co_return false;
+  co_await orchestrator_.images.send(std::move(image), source, targets.front());
+  co_return true;
 }
 
 base::Task<> BuiltImages::fetch(std::string image) {

@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "cluster/catalog/disk_space.h"
 #include "workloads/apps/model/stack.h"
 #include "workloads/apps/site.h"
 #include "workloads/orchestrator/module.h"
@@ -28,19 +29,24 @@ class BuiltImages {
   // The same for an image that a client has built on any node.
   base::Task<BuiltImage> adopt(std::string tag, bool isAdmins);
 
-  // Copies the image to the nodes that run the service, or else to one other node that is up.
-  // Without a service, it also makes two copies on nodes whose disks are not full, if it can.
+  // Copies the image to the nodes that run the service, or else to the other node with the most
+  // free space.
   base::Task<> secure(std::string image, std::string service);
+  // Makes one of two copies on disks that are not full. Returns false if they exist, or if the
+  // nodes lack the space to make them.
+  base::Task<bool> copyToNodeWithRoom(std::string image);
   // Copies an image to this node if only other nodes have it.
   base::Task<> fetch(std::string image);
   // Refuses specs with a built image that no node has.
   base::Task<> requireAll(StackSpecs specs);
 
  private:
+  catalog::DiskSpace spaceOf(const cluster::Node& node) const;
+  std::vector<cluster::Node> byFreeSpace(std::vector<cluster::Node> nodes) const;  // the most first
   base::Task<catalog::NodeReply> inspect(cluster::Node node, const std::string& image) const;
   base::Task<catalog::Locator::Holders> holdersOf(const std::string& image) const;
   base::Task<> copy(std::string image, cluster::Node from, cluster::Node to, std::string& error,
-                    std::vector<cluster::Node>& copies);
+                    size_t& copies);
 
   Site site_;
   orchestrator::Module& orchestrator_;

@@ -64,6 +64,22 @@ Test(cleanup_plan, the_verdicts_for_three_equal_copies) {
   }
 }
 
+Test(cleanup_plan, a_full_node_awaits_copies_only_of_an_image_that_it_could_then_remove) {
+  const cleanup::Copy other{test::node('a'), "id", "x", {"drover.invalid/shop/web:1"}};
+  cleanup::Copy own = other;
+  own.node = test::node('b');
+  own.isOnFullDisk = true;
+  const cleanup::Inventory all{{"x", own}, {"x", other}};
+  const auto awaits = [&](const cleanup::Copy& copy, const cleanup::Usage& usage) {
+    return judge(copy, usage, all, {}, cleanupNow).awaitsCopies;
+  };
+  const cleanup::Usage old = usageOf(cleanup::Origin::copied, 2, "revision 1");
+  cr_expect(awaits(own, old));
+  cr_expect_not(awaits(other, old));
+  cr_expect_not(awaits(own, {old.entry, true, old.neededBy}));
+  cr_expect_not(awaits(own, usageOf(cleanup::Origin::copied, 0, "revision 1")));
+}
+
 // A view lacks some copies, and has some that are gone. All nodes confirm the copies that they rely
 // on before any of them removes its own.
 Test(cleanup_plan, a_needed_image_keeps_two_copies_while_all_nodes_clean_up_at_once) {
