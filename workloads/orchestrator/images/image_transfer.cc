@@ -121,6 +121,9 @@ base::Task<> ImageTransfer::load(std::string image, cluster::Node from, Transfer
     const bool isLoaded = co_await layers_.fetch(*from.http, image, transfer.progress);
     if (isLoaded) co_return;
   } catch (const std::exception& error) {
+    // The whole image would fill the engine's disk again. It needs no file of the sender's droverd,
+    // whose error has a capital N.
+    if (std::string_view(error.what()).find("no space left on device") != std::string::npos) throw;
     log_.info("fetching the whole image instead of its missing layers",
               {{"image", image}, {"from", from.name}, {"reason", error.what()}});
   }
