@@ -141,6 +141,12 @@ base::Task<> GitSync::syncNewCommit(std::string name) {
   try {
     const Git::Head head = co_await git_.resolve(stack.git->remote);
     unreachable_.erase(name);
+    // The request has the earlier link, which it would store again.
+    if (differInSettings(stacks_.copyOf(name).git, stack.git)) {
+      syncing_[name] = true;
+      if (isRequested) requested_.insert(name);
+      co_return;
+    }
     // Another node is deploying this commit, or a user is linking the stack to another source.
     if (const std::optional<StackBuild> build = builds_.runningOf(name);
         build && (build->commit == head.commit || build->source != stack.git->remote.text()))
@@ -187,7 +193,7 @@ base::Task<> GitSync::recordResult(Stack stack, std::string commit, std::string 
   const std::function<bool(Stack&)> change = [&](Stack& now) {
     if (now.version() != stack.version() && !now.hasOnlyWatchRevisionsAfter(stack.version()))
       return false;
-    if (!now.git || now.git->commit != stack.git->commit) return false;
+    if (differInSettings(now.git, stack.git) || now.git->commit != stack.git->commit) return false;
     // The text of a server's failure may differ each time.
     const GitLink before = *now.git;
     now.git->commit = commit;

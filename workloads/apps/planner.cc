@@ -63,6 +63,7 @@ bool restoresAdminsCommit(const Draft& draft) {
 Draft Planner::begin(const DeployRequest& request) const {
   Draft draft{stacks_.copyOf(request.stack)};
   if (request.version && *request.version != draft.stack.version()) throwNewerRevision(draft.stack);
+  draft.earlierLink = draft.stack.git;
   draft.plan.stack = request.stack;
   draft.plan.version = draft.stack.version();
   for (const auto& [registry, auth] : request.registryAuth)
@@ -238,7 +239,10 @@ base::Task<> Planner::store(const DeployRequest& request, Draft& draft) {
       if (stack.version() != draft.plan.version) throwNewerRevision(stack);
       exists = true;
       const std::string before = encode(stack);
-      stack.git = draft.stack.git;
+      if (!request.keepsLink && differInSettings(stack.git, draft.earlierLink))
+        throw base::ApiError(503, "another deploy has changed the Git link of stack " + stack.name +
+                                      " meanwhile; try again");
+      if (!request.keepsLink) stack.git = draft.stack.git;
       if (isNeeded) stack.add(revision);
       return encode(stack) != before;
     };

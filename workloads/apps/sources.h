@@ -17,6 +17,8 @@ struct Draft {
   Plan plan = {};
   Redaction redaction = {};
   std::unique_ptr<GitCommit> commit = {};  // while its mounted files have yet to be read
+  // The stack's link when the draft was begun. A deploy can change it without a revision.
+  std::optional<GitLink> earlierLink = {};
 };
 
 class Sources {

@@ -104,6 +104,7 @@ base::Task<bool> Planner::updateImage(std::string name, std::string image) {
   request.message = "new image " + image + " for ";
   request.isRestricted = stack->current().isRestricted;
   request.isSync = true;
+  request.keepsLink = true;
   const auto hasFailedWithIt = [&request](const Revision& each) {
     return each.state == Revision::State::failed && each.message.starts_with(request.message);
   };

@@ -42,6 +42,7 @@ struct DeployRequest {
   std::string message;
   std::optional<bool> rollsBackOnFailure;  // unset: as in the current revision
   docker::Variables registryAuth;
+  bool keepsLink = false;            // the stack's Git link stays as it is, with its rights
   bool isSync = false;               // new files that change no object are no revision
   bool keepsReportedImages = false;  // those of services with io.drover.image.action=notify
   bool keepsBuiltImages = false;     // if the current revision has the same commit

@@ -160,6 +160,15 @@ bool Stack::canRepeatCommit() const {
   return current().rollbackTo == 0 && (last == revisions.rend() || last->rollbackTo == 0);
 }
 
+bool differInSettings(const std::optional<GitLink>& one, const std::optional<GitLink>& other) {
+  if (!one || !other) return one.has_value() != other.has_value();
+  const auto settingsOf = [](const GitLink& link) {
+    return std::tie(link.remote, link.files, link.poll, link.isRestricted, link.envFiles,
+                    link.included);
+  };
+  return settingsOf(*one) != settingsOf(*other);
+}
+
 std::string Stack::authFor(std::string_view image) const {
   const std::optional<docker::ImageReference> reference = docker::parseImageReference(image);
   auto found = reference ? registryAuth.find(reference->domain) : registryAuth.end();

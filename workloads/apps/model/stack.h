@@ -103,6 +103,9 @@ struct GitLink {
   std::vector<std::string> envFiles = {}, included = {};
 };
 
+// Returns whether the links differ in more than the results of their syncs.
+bool differInSettings(const std::optional<GitLink>& one, const std::optional<GitLink>& other);
+
 inline constexpr size_t maxRevisions = 10;
 
 struct Stack {
