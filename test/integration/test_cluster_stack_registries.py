@@ -24,6 +24,9 @@ class Registry:
     def change_login(self, user):
         """Only this user is accepted from now on."""
         write(self.folder, {"users": HTPASSWD.replace("user", user)})
+        self.log_in(user)
+
+    def log_in(self, user):
         auth = base64.b64encode(f"{user}:secret".encode()).decode()
         write(self.client.config_dir, {"config.json": json.dumps({"auths": {self.host: {"auth": auth}}})})
 
@@ -76,6 +79,10 @@ def test_new_credentials_reach_the_services_without_a_restart(one, registry, tmp
     out, err = plugin.run(one, *command, cwd=tmp_path)
     assert "No changes" in out and f"Stored the credentials for {registry.host}" in err
     assert one.docker("ps", "--quiet", "--filter=name=shop_web") == running
+
+    registry.log_in("first")
+    assert "but yours cannot" in plugin.error(one, *command, cwd=tmp_path)
+    registry.log_in("second")
     registry.push("web:1", "new")
     await_text(one, "new")
 

@@ -8,6 +8,7 @@
 #include "docker/registry_auth.h"
 #include "labels/text.h"
 #include "labels/update_labels.h"
+#include "workloads/apps/registry_credentials.h"
 
 namespace apps {
 namespace {
@@ -17,8 +18,6 @@ constexpr const char* platformsPath = "TaskTemplate.Placement.Platforms";
 constexpr const char* taskLabelsPath = "TaskTemplate.ContainerSpec.Labels";
 // Tasks are replaced only if their spec changes, which an image without a digest does not cause.
 constexpr const char* imageIdLabel = "io.drover.service.image-id";
-constexpr base::milliseconds distributionTimeout(15'000);
-constexpr size_t maxDistributionBytes = size_t{256} * 1024;
 
 // As the Docker CLI does, it leaves out the architecture "arm", whose variants nodes report
 // under other names.
@@ -111,10 +110,7 @@ base::Task<> Checks::resolveImages(const Stack& stack, const DeployRequest& requ
     if (mode == ResolveImages::never || (mode == ResolveImages::changed && runs) ||
         lookups.contains(image))
       continue;
-    base::HttpCall call = base::httpGet("/distribution/" + image + "/json", distributionTimeout,
-                                        maxDistributionBytes);
-    if (const std::string auth = stack.authFor(image); !auth.empty())
-      call.headers = "X-Registry-Auth: " + auth + "\r\n";
+    base::HttpCall call = distributionCall(image, stack.authFor(image));
     call.headers = docker::withStoredAuth(site_.context.restrictions.registryAuth, image,
                                           std::move(call.headers));
     base::HttpClient& engine = site_.context.nodeClient.clientFor(catalog::NodeClient::here());

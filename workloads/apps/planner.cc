@@ -114,6 +114,13 @@ base::Task<> Planner::load(const DeployRequest& request, Draft& draft) {
   if (!draft.stack.git && !draft.revision.origin)
     forgetBuildSecrets(request.stack, builds.json, draft.content.source);
   co_await checks_.resolveImages(draft.stack, request, draft.content.specs, draft.plan);
+  if (!request.registryAuth.empty() && request.resolve != ResolveImages::never) {
+    std::set<std::string> images = draft.plan.images;
+    images.insert(draft.plan.baseImages.begin(), draft.plan.baseImages.end());
+    const std::string why = co_await whyCredentialsLoseAccess(
+        site_, stacks_.copyOf(request.stack), request.registryAuth, std::move(images));
+    if (!why.empty()) throw base::ApiError(409, why);
+  }
   checks_.pinLoopbackPorts(draft.content.specs, draft.plan);
   if (draft.revision.origin && draft.stack.revisions.empty())
     warnOfExistingVolumes(site_.context.objects,

@@ -1,8 +1,47 @@
 #include "workloads/apps/registry_credentials.h"
 
+#include "docker/image_reference.h"
 #include "workloads/apps/preview_checks.h"
 
 namespace apps {
+namespace {
+
+constexpr base::milliseconds distributionTimeout(15'000);
+constexpr size_t maxDistributionBytes = size_t{256} * 1024;
+
+}  // namespace
+
+base::HttpCall distributionCall(const std::string& image, const std::string& auth) {
+  base::HttpCall call =
+      base::httpGet("/distribution/" + image + "/json", distributionTimeout, maxDistributionBytes);
+  if (!auth.empty()) call.headers = "X-Registry-Auth: " + auth + "\r\n";
+  return call;
+}
+
+base::Task<std::string> whyCredentialsLoseAccess(Site site, Stack stack,
+                                                 docker::Variables byRegistry,
+                                                 std::set<std::string> images) {
+  const cluster::Node here = catalog::NodeClient::here();
+  for (const std::string& each : images) {
+    const std::optional<docker::ImageReference> reference = docker::parseImageReference(each);
+    const std::string stored = stack.authFor(each);
+    const auto given = reference ? byRegistry.find(reference->domain) : byRegistry.end();
+    if (given == byRegistry.end() || stored.empty() || stored == given->second) continue;
+    const std::string image = reference->familiar();
+    base::HttpCall call = distributionCall(image, given->second);
+    const catalog::NodeReply withGiven =
+        co_await site.context.nodeClient.call(here, std::move(call));
+    if (withGiven.done) continue;
+    call = distributionCall(image, stored);
+    const catalog::NodeReply withStored =
+        co_await site.context.nodeClient.call(here, std::move(call));
+    if (withStored.done)
+      co_return "the stack's stored credentials can read image " + image + ", but yours cannot (" +
+          withGiven.why() + "); run \"docker login " + given->first +
+          "\", or deploy without --with-registry-auth";
+  }
+  co_return "";
+}
 
 base::Task<> renewCredentials(Site site, Stacks& stacks, std::string name,
                               docker::Variables byRegistry) {
