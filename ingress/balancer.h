@@ -112,8 +112,8 @@ class Balancer {
   const std::vector<Entry>& entries() const { return entries_; }
   // Returns false if another proxy has an entrypoint's port, or will have with these ports.
   bool keepsEntries(std::set<uint16_t> published) const;
-  // The same, but a proxy on this host's own network counts too.
-  bool hasEntryPorts() const { return keepsEntries({}) && done_.taken.empty(); }
+  // Returns whether a program of this host has a port that a route needs.
+  bool lacksEntryPort() const { return !done_.taken.empty(); }
   bool isPortOf(const std::string& service, uint16_t port) const {
     const auto found = containers_.servicePorts().find(port);
     return found != containers_.servicePorts().end() && found->second == service;

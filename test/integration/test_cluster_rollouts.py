@@ -208,7 +208,7 @@ def test_a_route_to_an_idle_port_can_be_added_but_cannot_replace_one_that_serves
     assert answering(one, "shop.example") == "2"
 
 
-def test_labels_for_a_proxy_on_the_hosts_network_fail_no_update(cluster, compose, tmp_path):
+def test_a_program_on_the_hosts_network_does_not_turn_off_the_check_of_routes(cluster, compose, tmp_path):
     one = cluster[0]
     file = SHOP.split("      io.drover.lb")[0] + f"""      io.drover.node: {one.name}
       io.drover.update.deadline: 8s
@@ -224,7 +224,8 @@ def test_labels_for_a_proxy_on_the_hosts_network_fail_no_update(cluster, compose
         assert compose(one, "up", "--wait", VERSION="1").returncode == 0
         wait_until(lambda: "another program listens" in plugin.drover(one, "lb", "ls"), 30)
         write(tmp_path, {"compose.yaml": file + "      traefik.http.routers.own.middlewares: auth@file\n"})
-        assert compose(one, "up", "--detach", VERSION="2").returncode == 0
+        failed = compose(one, "up", "--detach", VERSION="2")
+        assert failed.returncode == 1 and b"lb_entrypoints empty" in failed.stderr
     finally:
         one.direct.docker("rm", "--force", "proxy")
 

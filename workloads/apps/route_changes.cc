@@ -244,15 +244,21 @@ std::string routeLostBySuccessor(const std::string& container, const docker::Cre
       balancer.runningRoutesOf([&replaced](const auto& name) { return !replaced.contains(name); });
   const RoutesInContext earlier(old.name, before, foreign, balancer.entries());
   const RoutesInContext later(old.name, after, foreign, balancer.entries());
+  // That program may or may not be the proxy of these routes, which other nodes may serve.
+  const std::string hint = balancer.lacksEntryPort()
+                               ? " (if a proxy on the host serves these labels, make the setting "
+                                 "lb_entrypoints empty)"
+                               : "";
   for (const labels::Router& router : earlier.own.routers) {
-    std::string loss = whatRouterLoses(router, earlier, later);
+    const std::string loss = whatRouterLoses(router, earlier, later);
     // The state of a route can change while its containers are replaced.
-    if (!loss.empty() && (balancer.hasEntryPorts() || balancer.isServing(router.name))) return loss;
+    if (!loss.empty() && (balancer.keepsEntries({}) || balancer.isServing(router.name)))
+      return loss + hint;
   }
   const std::string broken = firstNew(whyOthersFail(after, foreign, balancer.entries()),
                                       whyOthersFail(before, foreign, balancer.entries()));
-  if (broken.empty() || !balancer.hasEntryPorts()) return {};
-  return "a definition that another container uses: " + broken +
+  if (broken.empty() || !balancer.keepsEntries({})) return {};
+  return "a definition that another container uses: " + broken + hint +
          "; correct the label, or keep the old definition until no container uses it";
 }
 
