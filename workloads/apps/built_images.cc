@@ -125,8 +125,11 @@ base::Task<> BuiltImages::secure(std::string image, std::string name) {
   for (const cluster::Node& node : others) {
     if (copies < 2) co_await copy(image, source, node, error, copies);
   }
-  if (copies < 2 && !error.empty())
-    throw base::ApiError(503, "cannot store a second copy of image " + image + ": " + error);
+  if (copies >= 2 || error.empty()) co_return;
+  error = "cannot store a second copy of image " + image + ": " + error;
+  // A poll repeats a commit after status 503, and would fill the disk each time.
+  if (error.find("no space left on device") == std::string::npos) throw base::ApiError(503, error);
+  throw base::ApiError(409, error + "; both nodes need free space for the whole image");
 }
 
 base::Task<bool> BuiltImages::copyToNodeWithRoom(std::string image) {
