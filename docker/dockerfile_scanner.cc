@@ -80,7 +80,8 @@ void DockerfileScanner::readArg(std::string_view rest) {
   arguments_.emplace(definition.substr(0, equals), std::move(value));
 }
 
-// Removes quotes and replaces $NAME, ${NAME} and ${NAME:-DEFAULT}.
+// Removes quotes and replaces $NAME, ${NAME}, ${NAME:-DEFAULT} and ${NAME:+WORD}. WORD can have
+// $NAME.
 std::string DockerfileScanner::expand(std::string_view operand) const {
   constexpr std::string_view nameCharacters =
       "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789_";
@@ -97,12 +98,17 @@ std::string DockerfileScanner::expand(std::string_view operand) const {
                                      ? operand.substr(1, operand.find('}') - 1)
                                      : operand.substr(0, operand.find_first_not_of(nameCharacters));
     operand.remove_prefix(std::min(operand.size(), reference.size() + (isBraced ? 2 : 0)));
-    const size_t fallback = reference.find(":-");
-    auto value = arguments_.find(reference.substr(0, fallback));
-    if (value != arguments_.end() && !value->second.empty()) {
+    const size_t colon = std::min(reference.find(':'), reference.size());
+    const std::string_view modifier = reference.substr(colon);
+    auto value = arguments_.find(reference.substr(0, colon));
+    const bool isSet = value != arguments_.end() && !value->second.empty();
+    if (modifier.starts_with(":+")) {
+      // Braces do not nest here, so this ends at the next level.
+      if (isSet && modifier.find('{') == modifier.npos) expanded += expand(modifier.substr(2));
+    } else if (isSet) {
       expanded += value->second;
-    } else if (fallback != std::string_view::npos) {
-      expanded += reference.substr(fallback + 2);
+    } else if (modifier.starts_with(":-")) {
+      expanded += modifier.substr(2);
     }
   }
   return expanded;

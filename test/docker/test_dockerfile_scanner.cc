@@ -34,6 +34,8 @@ Test(dockerfile_scanner, instructions_name_images) {
       {"RUN --mount=from=cache:3,target=/c make\n", {"cache:3"}},
       {"ARG TAG=\"4\"\nFROM base:${TAG}\n", {"base:4"}},
       {"FROM ${BASE:-base:5}\n", {"base:5"}},
+      {"ARG R=example.com\nFROM ${R:+$R/}base:6\n", {"example.com/base:6"}},
+      {"FROM ${R:+$R/}base:7\n", {"base:7"}},
       {"from redis import Redis\n", {}},
       {"FROM\nFROM $UNSET\n", {}},
   };
