@@ -204,7 +204,10 @@ base::Task<> Builds::reconcile() {
         onInterrupted_(name);
       } else if (i >= maxStoredBuilds || (!stacks_.find(name) && base::unixTime() - build.endedAt >
                                                                      buildsWithoutStackStay)) {
-        co_await c_.store.erase(buildKind, build.id, catalog::Wait::quorum, name);
+        base::Task<> removal = c_.store.erase(buildKind, build.id, catalog::Wait::quorum, name);
+        const base::Status removed = co_await base::statusOf(std::move(removal));
+        if (removed.code() == 503) co_return;  // the quorum was lost, and a later pass continues
+        removed.throwIfFailed();
       }
     }
   }
