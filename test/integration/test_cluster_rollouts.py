@@ -7,7 +7,7 @@ import time
 
 import pytest
 from harness import plugin
-from harness.cluster import await_agreement, await_voters, clustered
+from harness.cluster import await_agreement, await_engine_versions, await_voters, clustered
 from harness.engine import wait_until
 from harness.spanning import inside
 from harness.stacks import QUICK, compose_option, git_server, remove_all, run_in, stack, write
@@ -220,6 +220,7 @@ def test_a_program_on_the_hosts_network_does_not_turn_off_the_check_of_routes(cl
     try:
         one.start()
         await_agreement(cluster, 30)
+        await_engine_versions(cluster)
         write(tmp_path, {"compose.yaml": file})
         assert compose(one, "up", "--wait", VERSION="1").returncode == 0
         wait_until(lambda: "another program listens" in plugin.drover(one, "lb", "ls"), 30)

@@ -251,8 +251,11 @@ def form(nodes):
     for each in nodes[1:]:
         each.joined(nodes[0], token)
     await_agreement(nodes)
+    await_engine_versions(nodes)
 
-    # Until then a client may negotiate an API version that the oldest engine rejects.
+
+def await_engine_versions(nodes):
+    """Until then a client may negotiate an API version that the oldest engine rejects."""
     def knows_all_engines(node):
         return all(each["Description"]["Engine"]["EngineVersion"] for each in node.api.get("/nodes").json())
 
