@@ -141,3 +141,14 @@ def test_a_revision_of_the_watch_keeps_a_link_that_has_changed_during_its_pull(l
             pipe.write(digest)
         await_text(one, "next")
         assert stack(one, "shop")["Git"]["Ref"] == "release"
+
+
+def test_an_expired_login_does_not_override_the_environments_credentials(one, registry, tmp_path):
+    write(tmp_path, watched(registry.push("web:1", "old")))
+    plugin.run(one, "registry", "add", registry.host, "--username=first", "--password-stdin", input=b"secret")
+    try:
+        plugin.run(one, "stack", "deploy", "shop", cwd=tmp_path, timeout=180)
+        registry.log_in("expired")
+        assert "but yours cannot" in plugin.error(one, "stack", "deploy", "shop", "--with-registry-auth", cwd=tmp_path)
+    finally:
+        plugin.run(one, "registry", "rm", registry.host)

@@ -118,7 +118,7 @@ base::Task<> Planner::load(const DeployRequest& request, Draft& draft) {
     std::set<std::string> images = draft.plan.images;
     images.insert(draft.plan.baseImages.begin(), draft.plan.baseImages.end());
     const std::string why = co_await whyCredentialsLoseAccess(
-        site_, stacks_.copyOf(request.stack), request.registryAuth, std::move(images));
+        site_, stacks_, request.stack, request.registryAuth, std::move(images));
     if (!why.empty()) throw base::ApiError(409, why);
   }
   checks_.pinLoopbackPorts(draft.content.specs, draft.plan);

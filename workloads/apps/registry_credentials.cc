@@ -1,6 +1,8 @@
 #include "workloads/apps/registry_credentials.h"
 
 #include "docker/image_reference.h"
+#include "docker/registry_auth.h"
+#include "workloads/apps/model/json_edit.h"
 #include "workloads/apps/preview_checks.h"
 
 namespace apps {
@@ -8,6 +10,23 @@ namespace {
 
 constexpr base::milliseconds distributionTimeout(15'000);
 constexpr size_t maxDistributionBytes = size_t{256} * 1024;
+
+// Returns those of the stack or else of the environment, and those of the stack's services.
+std::set<std::string> credentialsInUse(const Site& site, const Stacks& stacks,
+                                       const std::string& name, const std::string& image) {
+  std::string own = stacks.copyOf(name).authFor(image);
+  if (own.empty()) own = docker::storedAuthFor(site.context.restrictions.registryAuth, image, "");
+  std::set<std::string> all{own};
+  auto byStack = stacks.services(name);
+  for (const services::Service* service : byStack[name]) {
+    const JsonEdit spec(service->spec);
+    if (docker::registryOf(plainText(spec["TaskTemplate.ContainerSpec.Image"])) ==
+        docker::registryOf(image))
+      all.insert(service->auth);
+  }
+  all.erase("");
+  return all;
+}
 
 }  // namespace
 
@@ -18,27 +37,31 @@ base::HttpCall distributionCall(const std::string& image, const std::string& aut
   return call;
 }
 
-base::Task<std::string> whyCredentialsLoseAccess(Site site, Stack stack,
+base::Task<std::string> whyCredentialsLoseAccess(Site site, const Stacks& stacks, std::string name,
                                                  docker::Variables byRegistry,
                                                  std::set<std::string> images) {
   const cluster::Node here = catalog::NodeClient::here();
   for (const std::string& each : images) {
     const std::optional<docker::ImageReference> reference = docker::parseImageReference(each);
-    const std::string stored = stack.authFor(each);
     const auto given = reference ? byRegistry.find(reference->domain) : byRegistry.end();
-    if (given == byRegistry.end() || stored.empty() || stored == given->second) continue;
+    if (given == byRegistry.end()) continue;
     const std::string image = reference->familiar();
+    std::set<std::string> replaced = credentialsInUse(site, stacks, name, image);
+    replaced.erase(given->second);
+    if (replaced.empty()) continue;
     base::HttpCall call = distributionCall(image, given->second);
     const catalog::NodeReply withGiven =
         co_await site.context.nodeClient.call(here, std::move(call));
     if (withGiven.done) continue;
-    call = distributionCall(image, stored);
-    const catalog::NodeReply withStored =
-        co_await site.context.nodeClient.call(here, std::move(call));
-    if (withStored.done)
-      co_return "the stack's stored credentials can read image " + image + ", but yours cannot (" +
-          withGiven.why() + "); run \"docker login " + given->first +
-          "\", or deploy without --with-registry-auth";
+    for (const std::string& auth : replaced) {
+      call = distributionCall(image, auth);
+      const catalog::NodeReply withStored =
+          co_await site.context.nodeClient.call(here, std::move(call));
+      if (withStored.done)
+        co_return "the stored credentials can read image " + image + ", but yours cannot (" +
+            withGiven.why() + "); run \"docker login " + given->first +
+            "\", or deploy without --with-registry-auth";
+    }
   }
   co_return "";
 }
