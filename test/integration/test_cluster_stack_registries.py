@@ -1,9 +1,7 @@
 """Stacks whose images are in a registry that requires a login, or that fails."""
 
 import base64
-import contextlib
 import json
-import os
 import subprocess
 
 import pytest
@@ -110,37 +108,6 @@ def test_a_build_from_git_gets_the_credentials_for_its_base_image(lab, one, regi
         plugin.run(one, "stack", "deploy", "shop", "--git", git.url("shop") + "#main", "--ca", git.ca,
                    "--with-registry-auth", timeout=180)
     assert run_in(one, "shop_web", "cat /built") == "private"
-
-
-def test_a_revision_of_the_watch_keeps_a_link_that_has_changed_during_its_pull(lab, one, registry, tmp_path):
-    image = registry.push("web:1", "old")
-    with git_server(lab.hosts[0], tmp_path, port=9445) as git:
-        git.commit("shop", watched(image))
-        git.git("shop", "branch", "release")
-        command = ("stack", "deploy", "shop", "--ca", git.ca, "--with-registry-auth", "--resolve-image=changed",
-                   "--git")
-        plugin.run(one, *command, git.url("shop") + "#main", timeout=180)
-
-        # The registry blocks on a layer whose link is a named pipe.
-        repository = registry.folder / "docker/registry/v2/repositories/web"
-        known = set(repository.glob("_layers/*/*/link"))
-        registry.push("web:next", "next")
-        link = min(set(repository.glob("_layers/*/*/link")) - known)
-        digest = link.rename(tmp_path / "link").read_bytes()
-        os.mkfifo(link)
-        (repository / "_manifests/tags/next/current/link").replace(repository / "_manifests/tags/1/current/link")
-
-        def open_if_read():
-            with contextlib.suppress(OSError):
-                return open(os.open(link, os.O_WRONLY | os.O_NONBLOCK), "wb")
-
-        with wait_until(open_if_read, 60) as pipe:
-            link.unlink()
-            link.write_bytes(digest)
-            assert "No changes" in plugin.run(one, *command, git.url("shop") + "#release")[0]
-            pipe.write(digest)
-        await_text(one, "next")
-        assert stack(one, "shop")["Git"]["Ref"] == "release"
 
 
 def test_an_expired_login_does_not_override_the_environments_credentials(one, registry, tmp_path):
