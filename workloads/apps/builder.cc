@@ -10,7 +10,6 @@
 #include "base/offload.h"
 #include "base/private_file.h"
 #include "base/size.h"
-#include "base/text.h"
 #include "workloads/apps/model/json_edit.h"
 #include "workloads/apps/tools/bake.h"
 #include "workloads/apps/tools/git_checkout.h"
@@ -28,10 +27,10 @@ Redaction redactionOfJob(const BuildJob& job) {
 }
 
 // A step prints the error itself, shortly before the build ends.
-bool reportsFullDisk(std::string_view output) {
+bool endsWithFullDisk(std::string_view output) {
   constexpr size_t searchedBytes = 8'192;
   output.remove_prefix(output.size() - std::min(output.size(), searchedBytes));
-  return base::lowered(output).find("no space left on device") != std::string::npos;
+  return base::reportsFullDisk(output);
 }
 
 // Blocks.
@@ -155,7 +154,7 @@ base::Task<> Builder::execute(Run& run) {
     if (!ping.done) result = {503, "its engine has stopped: " + result.why()};
   }
   // Another node may have room, and the commit is not at fault.
-  if (!result.ok() && reportsFullDisk(run.output.encode() + result.why()))
+  if (!result.ok() && endsWithFullDisk(run.output.encode() + result.why()))
     result = {buildOutOfSpaceStatus, "it ran out of disk space: " + result.why()};
   const auto finish = [&](std::optional<StackBuild>& build) {
     if (!build || !build->isRunning() || build->builder.node != c_.nodes.self().text())

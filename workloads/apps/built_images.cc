@@ -128,7 +128,7 @@ base::Task<> BuiltImages::secure(std::string image, std::string name) {
   if (copies >= 2 || error.empty()) co_return;
   error = "cannot store a second copy of image " + image + ": " + error;
   // A poll repeats a commit after status 503, and would fill the disk each time.
-  if (error.find("no space left on device") == std::string::npos) throw base::ApiError(503, error);
+  if (!base::reportsFullDisk(error)) throw base::ApiError(503, error);
   throw base::ApiError(409, error + "; both nodes need free space for the whole image");
 }
 

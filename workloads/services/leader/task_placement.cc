@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "base/text.h"
+#include "base/fault.h"
 #include "workloads/services/leader/volume_groups.h"
 #include "workloads/services/plan/unplaced.h"
 #include "workloads/services/spec/constraint.h"
@@ -110,7 +110,7 @@ TaskPlacement::Choice TaskPlacement::choosePrevious(const Service& service, cons
 
 bool TaskPlacement::triesAnotherNode(const Service& service, const Task& task,
                                      const labels::Policy& policy, const std::string& error) {
-  const bool isFull = base::lowered(error).find("no space left on device") != std::string::npos;
+  const bool isFull = base::reportsFullDisk(error);
   if (!task.slot || (!isFull && !isMissingDirectory(error))) return false;
   const TaskVolumes volumes = homes_.localVolumesOf(service, task);
   const bool isFree = isFull && policy.volumes.empty() && !volumes.hasBinds &&
