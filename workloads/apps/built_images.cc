@@ -31,6 +31,17 @@ std::vector<cluster::Node> BuiltImages::byFreeSpace(std::vector<cluster::Node> n
   return nodes;
 }
 
+// The containerd store's inspection has only the compressed size.
+base::Task<base::Result<int64_t>> BuiltImages::sizeOn(cluster::Node node, std::string image) const {
+  const std::string filters = JsonEdit().setTexts("reference", {image}).text();
+  const catalog::NodeReply listed = co_await site_.context.nodeClient.get(
+      node, "/images/json?filters=" + base::encodeQueryValue(filters));
+  const rapidjson::Document list = base::parseJson(listed.body);
+  if (!listed.done || !list.IsArray() || list.Empty())
+    co_return base::Status(503, "node " + node.name + " does not list image " + image);
+  co_return static_cast<int64_t>(base::number(list[0], "Size"));
+}
+
 base::Task<BuiltImage> BuiltImages::name(cluster::Node node, Result result) {
   catalog::Context& c = site_.context;
   const catalog::NodeReply built = co_await inspect(node, result.tag);
@@ -137,9 +148,9 @@ base::Task<bool> BuiltImages::copyToNodeWithRoom(std::string image) {
   const auto isNotFull = [this](const cluster::Node& node) { return !spaceOf(node).isFull; };
   if (holders.up.empty() || std::ranges::count_if(holders.up, isNotFull) >= 2) co_return false;
   const cluster::Node source = byFreeSpace(holders.up).front();
-  const catalog::NodeReply found = co_await inspect(source, image);
-  const auto size = static_cast<int64_t>(base::number(base::parseJson(found.body), "Size"));
-  if (!found.done || !spaceOf(source).canTransfer(size)) co_return false;
+  const base::Result<int64_t> found = co_await sizeOn(source, image);
+  if (!found.ok() || !spaceOf(source).canTransfer(found.value())) co_return false;
+  const int64_t size = found.value();
   std::vector<cluster::Node> targets = byFreeSpace(site_.context.nodes.nodes());
   std::erase_if(targets, [&](const cluster::Node& node) {
     return !node.up || !spaceOf(node).hasRoomFor(size) ||

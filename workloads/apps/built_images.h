@@ -44,6 +44,7 @@ class BuiltImages {
   catalog::DiskSpace spaceOf(const cluster::Node& node) const;
   std::vector<cluster::Node> byFreeSpace(std::vector<cluster::Node> nodes) const;  // the most first
   base::Task<catalog::NodeReply> inspect(cluster::Node node, const std::string& image) const;
+  base::Task<base::Result<int64_t>> sizeOn(cluster::Node node, std::string image) const;
   base::Task<catalog::Locator::Holders> holdersOf(const std::string& image) const;
   base::Task<> copy(std::string image, cluster::Node from, cluster::Node to, std::string& error,
                     size_t& copies);
