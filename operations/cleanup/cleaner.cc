@@ -4,6 +4,7 @@
 #include <fstream>
 #include <sstream>
 
+#include "base/fault.h"
 #include "base/offload.h"
 #include "base/private_file.h"
 #include "base/url.h"
@@ -16,7 +17,7 @@ namespace cleanup {
 namespace {
 
 constexpr std::chrono::seconds passDelay(2), passEvery(60);
-constexpr std::chrono::seconds handOverEvery(20), handOverAgainAfter(3'600);
+constexpr std::chrono::seconds handOverEvery(20), copyAgainAfter(3'600);
 constexpr int64_t lastUsePrecision = 1'800;  // seconds, in the file
 
 std::string nameOfCopy(const Copy& copy) {
@@ -226,6 +227,8 @@ base::Task<> Cleaner::removeUnusedNames() {
 base::Task<> Cleaner::restoreCopies() {
   const auto needed = needed_.namesOfServices();
   const Inventory inventory = needed_.inventory();
+  std::erase_if(postponedCopies_,
+                [this](const auto& each) { return c_.loop.now() >= each.second; });
   std::map<std::string, size_t> copiesByTag;
   for (const auto& [content, copy] : inventory) {
     for (const std::string& tag : copy.tags) copiesByTag[tag]++;
@@ -234,9 +237,12 @@ base::Task<> Cleaner::restoreCopies() {
     if (copy.node != c_.nodes.self()) continue;
     for (const std::string& tag : copy.tags) {
       if (!docker::isBuiltImage(tag) || !needed.contains(tag) || copiesByTag[tag] > 1) continue;
-      const base::Status copied = co_await base::statusOf(built_.secure(tag, ""));
+      if (postponedCopies_.contains(tag)) continue;
+      const base::Status copied = co_await base::statusOf(built_.restoreSecondCopy(tag));
       if (!copied.ok())
         c_.log.warn("a built image has only one copy", {{"image", tag}, {"reason", copied.why()}});
+      if (base::reportsFullDisk(copied.why()))
+        postponedCopies_[tag] = c_.loop.now() + copyAgainAfter;
     }
   }
 }
@@ -254,7 +260,7 @@ base::Task<> Cleaner::handOverCopy() {
         nextHandover_ = c_.loop.now() + handOverEvery;
         controller_.wakeAt(nextHandover_);
       } catch (const std::exception& error) {
-        nextHandover_ = c_.loop.now() + handOverAgainAfter;
+        nextHandover_ = c_.loop.now() + copyAgainAfter;
         c_.log.warn("failed to copy an image to a node with room",
                     {{"image", tag}, {"reason", error.what()}});
       }

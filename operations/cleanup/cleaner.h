@@ -55,7 +55,8 @@ class Cleaner {
   const CleanupSettings& settings_;
   const std::string ledgerPath_;
   Ledger ledger_, saved_;
-  std::map<std::string, base::Time> unusedNames_;  // of built images, and since when
+  std::map<std::string, base::Time> unusedNames_;      // of built images, and since when
+  std::map<std::string, base::Time> postponedCopies_;  // that have filled a disk, and until when
   base::KeyedLock locks_;
   base::Time nextHandover_;
   uint64_t removed_ = 0;

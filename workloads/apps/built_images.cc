@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/fault.h"
+#include "base/size.h"
 #include "base/url.h"
 #include "docker/built_image.h"
 #include "docker/image_content.h"
@@ -114,7 +115,7 @@ base::Task<> BuiltImages::secure(std::string image, std::string name) {
                          "no node that is up has image " + image + "; deploy again to build it");
   const services::ServiceDirectory& directory = site_.services.directory;
   std::set<std::string> busy;  // the IDs of nodes
-  if (const services::Service* service = name.empty() ? nullptr : directory.service(name).object) {
+  if (const services::Service* service = directory.service(name).object) {
     for (const auto& each : directory.tasksOf(service->id)) {
       if (isLive(each.second)) busy.insert(each.second.node);
     }
@@ -141,6 +142,29 @@ base::Task<> BuiltImages::secure(std::string image, std::string name) {
   // A poll repeats a commit after status 503, and would fill the disk each time.
   if (!base::reportsFullDisk(error)) throw base::ApiError(503, error);
   throw base::ApiError(409, error + "; both nodes need free space for the whole image");
+}
+
+base::Task<> BuiltImages::restoreSecondCopy(std::string image) {
+  const catalog::Locator::Holders holders = co_await holdersOf(image);
+  std::vector<cluster::Node> targets = byFreeSpace(site_.context.nodes.nodes());
+  std::erase_if(targets, [&holders](const cluster::Node& node) {
+    return !node.up || std::ranges::count(holders.up, node.id, &cluster::Node::id) > 0;
+  });
+  if (holders.up.size() != 1 || targets.empty()) co_return;
+  const cluster::Node source = holders.up.front();
+  const base::Result<int64_t> found = co_await sizeOn(source, image);
+  found.status().throwIfFailed();
+  const int64_t size = found.value();
+  if (spaceOf(source).free <= size)
+    throw base::ApiError(507, "node " + source.name + " needs " + base::shortSize(size) +
+                                  " of free space to send it");
+  std::string error = "no other node has " + base::shortSize(2 * size) + " of free space";
+  size_t copies = 1;
+  for (const cluster::Node& node : targets) {
+    if (copies < 2 && spaceOf(node).canTransfer(size))
+      co_await copy(image, source, node, error, copies);
+  }
+  if (copies < 2) throw base::ApiError(503, error);
 }
 
 base::Task<bool> BuiltImages::copyToNodeWithRoom(std::string image) {

@@ -32,6 +32,9 @@ class BuiltImages {
   // Copies the image to the nodes that run the service, or else to the other node with the most
   // free space.
   base::Task<> secure(std::string image, std::string service);
+  // Copies an image that only one node has to another one. It tries no node that the copy might
+  // fill up.
+  base::Task<> restoreSecondCopy(std::string image);
   // Makes one of two copies on disks that are not full. Returns false if they exist, or if the
   // nodes lack the space to make them.
   base::Task<bool> copyToNodeWithRoom(std::string image);
