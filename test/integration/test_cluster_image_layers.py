@@ -35,9 +35,12 @@ def check_is_complete(node, image, word):
     assert node.direct.docker("run", "--rm", image) == word
 
 
-def test_a_full_disk_is_named(cluster, tmp_path):
+@pytest.mark.parametrize("base", ["scratch", "busybox"], ids=["whole", "layers"])
+def test_a_full_disk_is_named(cluster, tmp_path, base):
     target, source, _ = cluster
-    build_base(source, "large:1", tmp_path)
+    (tmp_path / "random").write_bytes(os.urandom(BASE_BYTES))
+    (tmp_path / "Dockerfile").write_text(f"FROM {base}\nCOPY random /\n")
+    source.docker("build", "--tag=large:1", tmp_path, env={"DOCKER_BUILDKIT": "0"})
     # The classic store unpacks an archive there.
     directory = target.direct.docker("info", "--format={{.DockerRootDir}}") + "/tmp"
     subprocess.run([*target.front, "mount", "-t", "tmpfs", "-o", "size=64k", "tmpfs", directory], check=True)
@@ -46,6 +49,7 @@ def test_a_full_disk_is_named(cluster, tmp_path):
     finally:
         subprocess.run([*target.front, "umount", directory], check=True)
     assert refused.returncode != 0 and "no space left on device" in refused.stderr.decode()
+    assert not any(each.get("image") == "large:1" and "whole image" in str(each) for each in target.log_records())
 
 
 @pytest.mark.parametrize("store", STORES)

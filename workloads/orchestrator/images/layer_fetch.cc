@@ -63,6 +63,18 @@ base::Task<bool> hasContainerdStore(base::HttpClient& engine) {
   });
 }
 
+base::Task<> writeToLoad(base::HttpConnection& sink, std::string bytes) {
+  try {
+    co_await sink.stream->write(bytes);
+    co_return;
+  } catch (const std::exception&) {
+    // The engine's response has the cause, such as a full disk.
+    if (!hasLoadEnded(sink)) throw;
+  }
+  co_await finishImageLoad(sink);
+  throw base::StreamError("the engine has not read the whole archive");
+}
+
 // `description` is the result of LayerExports::create().
 base::Task<> loadExport(base::HttpClient& engine, base::HttpClient& source,
                         const rapidjson::Value& description, TransferProgress& progress) {
@@ -79,12 +91,11 @@ base::Task<> loadExport(base::HttpClient& engine, base::HttpClient& source,
                                  std::to_string(std::min(end - at, LayerExports::maxRead));
       const std::string bytes = co_await successfulBody(
           source, base::httpGet(target, catalog::changeTimeout, LayerExports::maxRead));
-      const std::string chunk = base::httpChunk(bytes);
-      co_await sink->stream->write(chunk);
+      co_await writeToLoad(*sink, base::httpChunk(bytes));
       progress.bytes += bytes.size();
     }
   }
-  co_await sink->stream->write("0\r\n\r\n");
+  co_await writeToLoad(*sink, "0\r\n\r\n");
   co_await finishImageLoad(*sink);
 }
 
