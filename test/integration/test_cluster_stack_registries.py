@@ -3,6 +3,7 @@
 import base64
 import json
 import subprocess
+from datetime import datetime
 
 import pytest
 from harness import plugin
@@ -57,9 +58,10 @@ def registry(one, tmp_path_factory):
             (registry.client.config_dir / "config.json").unlink()
 
 
-def watched(image):
+def watched(image, more=""):
     return {"compose.yaml": f"""services:
-  web: {{image: '{image}', init: true, command: sleep 1d, labels: [io.drover.image.watch=1s], deploy: {QUICK}}}"""}
+  web: {{image: '{image}', init: true, command: sleep 1d, labels: [io.drover.image.watch=1s],
+        deploy: {QUICK}{more}}}"""}
 
 
 def await_text(node, text):
@@ -119,3 +121,28 @@ def test_an_expired_login_does_not_override_the_environments_credentials(one, re
         assert "but yours cannot" in plugin.error(one, "stack", "deploy", "shop", "--with-registry-auth", cwd=tmp_path)
     finally:
         plugin.run(one, "registry", "rm", registry.host)
+
+
+def test_the_watch_pulls_an_image_that_does_not_fit_less_often(cluster, registry, tmp_path):  # noqa: F811
+    one, image = cluster[0], registry.push("web:1", "old")
+    write(tmp_path, watched(image, f", environment: ['constraint:node=={one.name}']"))
+    plugin.run(one, "stack", "deploy", "shop", "--with-registry-auth", cwd=tmp_path, timeout=180)
+    registry.push("web:next", "large; head -c 1000000 /dev/urandom >/ballast; echo large")
+    one.direct.docker("builder", "prune", "--all", "--force")
+    tags = registry.folder / "docker/registry/v2/repositories/web/_manifests/tags"
+    # The classic store downloads a layer there.
+    directory = one.direct.docker("info", "--format={{.DockerRootDir}}") + "/tmp"
+
+    def failures():
+        return [datetime.fromisoformat(each["time"]) for node in cluster for each in node.log_records()
+                if "no space left" in each.get("reason", "") and each.get("image") == image]
+
+    subprocess.run([*one.front, "mount", "-t", "tmpfs", "-o", "size=64k", "tmpfs", directory], check=True)
+    try:
+        (tags / "next/current/link").replace(tags / "1/current/link")
+        wait_until(lambda: len(failures()) >= 4, 60, every=0.5)
+        assert "no space left" in plugin.run(one, "doctor", status=None)[0]
+    finally:
+        subprocess.run([*one.front, "umount", directory], check=True)
+    assert (failures()[3] - failures()[2]).total_seconds() >= 7
+    await_text(one, "large")

@@ -35,7 +35,8 @@ inline constexpr EventKind eventKinds[] = {
     {"volume-policy-invalid",
      "The storage labels of a volume contradict each other, so its last valid policy applies."},
     {"deploy-failed",
-     "A revision of a stack failed, a commit could not be deployed, or the successor of a Compose "
+     "A revision of a stack failed, a commit could not be deployed, a watched image did not fit on "
+     "a disk, or the successor of a Compose "
      "container did not become ready."},
     {"image-available",
      "The registry has a new image for a service or container with "

@@ -76,7 +76,8 @@ ContainerUpdates::ContainerUpdates(catalog::Context& c, const scheduler::Schedul
       rollouts_(rollouts),
       notify_(std::move(notify)),
       poller_({c, images, "container-image-watch", catalog::RunsOn::leader,
-               [this] { return watchers(); }, std::bind_front(&ContainerUpdates::apply, this)}) {
+               [this] { return watchers(); }, std::bind_front(&ContainerUpdates::apply, this),
+               std::bind_front(notify_, "deploy-failed")}) {
   c.feed.on(catalog::containerKind, {[this](const auto& record) {
               if (catalog::findLabel(record.value.labels, labels::imageWatchLabel)) poller_.wake();
             }});

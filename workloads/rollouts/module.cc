@@ -10,7 +10,7 @@ Module::Module(catalog::Context& c, scheduler::Module& placement, ingress::Modul
       }),
       rollouts(c, ingress, orchestrator, notify),
       updates(c, placement.scheduler, orchestrator, services.images, rollouts, notify) {
-  services.imageWatch.onAvailable(std::bind_front(notify, "image-available"));
+  services.imageWatch.onEvent(notify);
 }
 
 }  // namespace rollouts

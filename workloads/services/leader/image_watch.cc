@@ -39,8 +39,13 @@ std::string formerDigestOf(const Service& service) {
 ImageWatch::ImageWatch(Parts parts)
     : parts_(parts),
       poller_({parts, parts.images, "image-watch", catalog::RunsOn::serviceLeader,
-               [this] { return watchers(); }, std::bind_front(&ImageWatch::apply, this)}) {
+               [this] { return watchers(); }, std::bind_front(&ImageWatch::apply, this),
+               std::bind_front(&ImageWatch::notify, this, "deploy-failed")}) {
   parts_.directory.onChange([this](const ServiceDirectory::Change&) { poller_.wake(); });
+}
+
+void ImageWatch::notify(std::string event, std::string text) const {
+  if (notify_) notify_(std::move(event), std::move(text));
 }
 
 std::vector<ImagePoller::Watcher> ImageWatch::watchers() {
@@ -71,8 +76,8 @@ base::Task<> ImageWatch::apply(ImagePoller::Watcher watcher, std::string digest)
   }
   const std::string name = known->asked.name, image = watcher.image.familiar() + "@" + digest;
   if (onlyNotifies(*known)) {
-    if (std::exchange(reported_[watcher.id], digest) != digest && notify_)
-      notify_("service " + name + " can be updated to " + image);
+    if (std::exchange(reported_[watcher.id], digest) != digest)
+      notify("image-available", "service " + name + " can be updated to " + image);
     co_return;
   }
   // If the undone spec named only a tag, it may have run the image that is found next.
@@ -82,7 +87,8 @@ base::Task<> ImageWatch::apply(ImagePoller::Watcher watcher, std::string digest)
   bool isDeployed = false;
   if (deployInStack_) isDeployed = co_await deployInStack_(name, image);
   if (!isDeployed && mayBeUndone) {
-    if (notify_) notify_("service " + name + " was rolled back, and is not updated to " + image);
+    notify("image-available",
+           "service " + name + " was rolled back, and is not updated to " + image);
   } else if (!isDeployed) {
     const base::Result<ImageUpdate::Found> found =
         co_await parts_.images.apply(watcher.id, watcher.image, digest);

@@ -22,8 +22,9 @@ class ImageWatch {
   // All must outlive it.
   explicit ImageWatch(Parts parts);
 
-  // `notify` gets a sentence about each new image that is not deployed.
-  void onAvailable(std::function<void(std::string text)> notify) { notify_ = std::move(notify); }
+  // `listener` gets an event and a sentence about each new image that is not deployed.
+  using Notify = std::function<void(std::string event, std::string text)>;
+  void onEvent(Notify listener) { notify_ = std::move(listener); }
   // `deploy` stores a revision in which the service has the image, and returns false if the service
   // belongs to no stack with revisions.
   using DeployInStack = std::function<base::Task<bool>(std::string service, std::string image)>;
@@ -31,11 +32,12 @@ class ImageWatch {
   std::vector<std::string> warnings() const { return poller_.warnings(); }
 
  private:
+  void notify(std::string event, std::string text) const;
   std::vector<ImagePoller::Watcher> watchers();
   base::Task<> apply(ImagePoller::Watcher watcher, std::string digest);
 
   Parts parts_;
-  std::function<void(std::string)> notify_;
+  Notify notify_;
   DeployInStack deployInStack_;
   // By service, the last digest that was deployed, and the last one that was only reported.
   std::map<std::string, std::string> handled_, reported_;

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "base/backoff.h"
+#include "base/fault.h"
 
 namespace services {
 namespace {
@@ -12,6 +12,10 @@ constexpr base::milliseconds longestCheckBackoff(3'600'000);
 
 base::milliseconds checkInterval(base::milliseconds interval, int failures) {
   return base::Backoff(interval, longestCheckBackoff).delayAfter(failures);
+}
+
+std::string notInstalledText(const std::string& image, const std::string& fault) {
+  return "the new image " + image + " is not installed: " + fault;
 }
 
 }  // namespace
@@ -66,17 +70,36 @@ base::Task<> ImagePoller::check(Key key, Group group) {
   if (lookup.digest.empty()) group.idle.clear();
   std::string updateFault;
   for (const Watcher& each : group.idle) {
-    try {
-      co_await parts_.apply(each, lookup.digest);
-    } catch (const std::exception& error) {
-      updateFault = error.what();
-      parts_.log.warn("failed to update to a new image",
-                      {{"image", key.first}, {"id", each.id}, {"reason", updateFault}});
-    }
+    std::string fault = co_await update(key, each, lookup.digest);
+    if (!fault.empty()) updateFault = std::move(fault);
   }
   checksByImage_[key].updateFault = std::move(updateFault);
   checksByImage_[key].isRunning = false;
   controller_.wake();
+}
+
+base::Task<std::string> ImagePoller::update(Key key, Watcher watcher, std::string digest) {
+  std::map<std::string, Postponed>& postponed = checksByImage_[key].postponed;
+  std::erase_if(postponed, [&digest](const auto& each) { return each.second.digest != digest; });
+  if (const auto found = postponed.find(watcher.id);
+      found != postponed.end() && parts_.loop.now() < found->second.backoff.retryAt())
+    co_return found->second.fault;
+  std::string fault;
+  try {
+    co_await parts_.apply(watcher, digest);
+    co_return "";
+  } catch (const std::exception& error) {
+    fault = error.what();
+  }
+  parts_.log.warn("failed to update to a new image",
+                  {{"image", key.first}, {"id", watcher.id}, {"reason", fault}});
+  if (!base::reportsFullDisk(fault)) co_return fault;
+  std::map<std::string, Postponed>& all = checksByImage_[key].postponed;
+  if (all.empty()) parts_.reportFullDisk(notInstalledText(key.first, fault));
+  const base::Backoff backoff(checkInterval(watcher.interval, 1), longestCheckBackoff);
+  Postponed& own = all.try_emplace(watcher.id, Postponed{digest, fault, backoff}).first->second;
+  own.backoff.fail(parts_.loop.now());
+  co_return fault;
 }
 
 void ImagePoller::record(const Key& key, const Group& group, const TagLookup& lookup) {
@@ -98,8 +121,7 @@ std::vector<std::string> ImagePoller::warnings() const {
   for (const auto& [key, state] : checksByImage_) {
     if (!state.fault.empty())
       all.push_back("cannot check for a new image " + key.first + ": " + state.fault);
-    if (!state.updateFault.empty())
-      all.push_back("the new image " + key.first + " is not installed: " + state.updateFault);
+    if (!state.updateFault.empty()) all.push_back(notInstalledText(key.first, state.updateFault));
   }
   return all;
 }

@@ -2,7 +2,7 @@
 
 // Asks registries at intervals which digest a tag has. Watchers with the same image and credentials
 // share one check. After a failed check the interval doubles, and after a 429 all checks at that
-// registry pause.
+// registry pause. An update that has filled a disk is repeated at doubling intervals too.
 
 #include <functional>
 #include <map>
@@ -10,6 +10,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/backoff.h"
 #include "cluster/catalog/controller.h"
 #include "workloads/services/store/image_update.h"
 
@@ -31,6 +32,8 @@ class ImagePoller {
     std::function<std::vector<Watcher>()> watchers;
     // Gets the result of each check, for one watcher after the other.
     std::function<base::Task<>(Watcher watcher, std::string digest)> apply;
+    // Gets a sentence when an update first fills a disk.
+    std::function<void(std::string text)> reportFullDisk;
   };
   // All must outlive it.
   explicit ImagePoller(Parts parts);
@@ -47,17 +50,25 @@ class ImagePoller {
     base::milliseconds interval{0};  // the shortest of its watchers
     std::vector<Watcher> idle = {};
   };
+  // An update that has filled a disk.
+  struct Postponed {
+    std::string digest, fault;
+    base::Backoff backoff;
+  };
   struct Check {
     base::Time last;  // when it ended, or when the image was first watched
     bool isRunning = false;
-    int failures = 0;              // in a row
-    std::string fault = {};        // the last one that was logged
-    std::string updateFault = {};  // why the last result could not be applied
+    int failures = 0;                                 // in a row
+    std::string fault = {};                           // the last one that was logged
+    std::string updateFault = {};                     // why the last result could not be applied
+    std::map<std::string, Postponed> postponed = {};  // by watcher
   };
   std::map<Key, Group> groups() const;
   void reconcile();
   void reset();
   base::Task<> check(Key key, Group group);
+  // Returns why the watcher does not have the image, or an empty string.
+  base::Task<std::string> update(Key key, Watcher watcher, std::string digest);
   void record(const Key& key, const Group& group, const TagLookup& lookup);
 
   Parts parts_;
