@@ -109,7 +109,16 @@ def test_a_build_from_git_gets_the_credentials_for_its_base_image(lab, one, regi
             "compose.yaml": f"services: {{web: {{build: ., init: true, command: sleep 1d, deploy: {QUICK}}}}}"})
         plugin.run(one, "stack", "deploy", "shop", "--git", git.url("shop") + "#main", "--ca", git.ca,
                    "--with-registry-auth", timeout=180)
-    assert run_in(one, "shop_web", "cat /built") == "private"
+        assert run_in(one, "shop_web", "cat /built") == "private"
+
+        registry.change_login("second")
+        registry.push("base:2", "renewed")
+        (tmp_path / "empty").mkdir()
+        _, err = plugin.run(one, "stack", "deploy", "shop", "--with-registry-auth", cwd=tmp_path / "empty")
+        assert f"Stored the credentials for {registry.host}" in err
+        git.commit("shop", {"Dockerfile": f"FROM {registry.host}/base:2"})
+        plugin.run(one, "stack", "sync", "shop", timeout=180)
+    assert run_in(one, "shop_web", "cat /built") == "renewed"
 
 
 def test_an_expired_login_does_not_override_the_environments_credentials(one, registry, tmp_path):

@@ -136,7 +136,7 @@ base::Task<BuiltImageMap> BuildPlanner::buildCommit(const DeployRequest& request
   file = bakeFileOf(project.builds, options);
   std::ranges::copy(file.warnings, std::back_inserter(draft.plan.warnings));
   job.baseImages = imagesOfCluster(file);
-  draft.plan.baseImages.insert(file.images.begin(), file.images.end());
+  draft.content.baseImages.assign(file.images.begin(), file.images.end());
   for (const std::string& key : file.secrets) {
     const std::string secret = co_await readSecret(request, project, key);
     job.secrets.push_back(base::toBase64(secret));
@@ -163,9 +163,9 @@ base::Task<BuiltImageMap> BuildPlanner::buildCommit(const DeployRequest& request
 base::Task<> BuildPlanner::provide(const DeployRequest& request, const Project& project,
                                    Draft& draft) {
   if (project.builds.empty()) co_return;
-  const BuiltImageMap earlier = draft.stack.revisions.empty()
-                                    ? BuiltImageMap()
-                                    : stacks_.content(draft.stack.current()).images;
+  const Content current =
+      draft.stack.revisions.empty() ? Content() : stacks_.content(draft.stack.current());
+  const BuiltImageMap& earlier = current.images;
   const auto isUnchanged = [&earlier](const ServiceBuild& each) {
     return earlier.contains(each.service) &&
            earlier.at(each.service).definition == base::sha256(each.definition);
@@ -181,6 +181,10 @@ base::Task<> BuildPlanner::provide(const DeployRequest& request, const Project& 
   } else if (!request.builtImages.empty() && !request.isDryRun) {
     built = co_await adoptClientImages(request, project);
   }
+  // The next commit needs their credentials, even if this deploy builds nothing.
+  if (!buildsCommit && !followedCommit(draft).empty())
+    draft.content.baseImages = current.baseImages;
+  draft.plan.baseImages.insert(draft.content.baseImages.begin(), draft.content.baseImages.end());
   const bool isOnlyPlanned = request.isDryRun && (buildsCommit || hasFiles);
   for (const ServiceBuild& each : project.builds) {
     const bool isNew = built.contains(each.service);

@@ -285,6 +285,7 @@ std::string encode(const Content& content) {
     json.members("Texts", mounts.texts).endObject();
   }
   if (!content.images.empty()) json.raw("Builds", base::encodeJson(content.images));
+  if (!content.baseImages.empty()) json.raw("BaseImages", base::encodeJson(content.baseImages));
   const docker::Files& files = content.source.files;
   for (const DataNames& names : dataKinds) {
     json.object(names.composeKey);
@@ -310,6 +311,7 @@ std::optional<Content> decodeContent(std::string_view text) {
                     textMembers(json["Mounts.Listings"]), textMembers(json["Mounts.Volumes"]),
                     textMembers(json["Mounts.Texts"])};
   content.images = base::decodeJson<BuiltImageMap>(json["Builds"]);
+  content.baseImages = base::texts(json.json(), "BaseImages");
   content.specs.networks = textMembers(json["networks"]);
   content.specs.services = textMembers(json["services"]);
   for (const DataNames& names : dataKinds) {

@@ -52,6 +52,7 @@ struct Content {
   StackSpecs specs;
   StoredMounts mounts = {};
   BuiltImageMap images = {};
+  std::vector<std::string> baseImages = {};  // of the builds from Git
 };
 
 using ReplicaCounts = std::map<std::string, uint64_t>;  // by service
