@@ -231,6 +231,9 @@ base::Task<> Planner::store(const DeployRequest& request, Draft& draft) {
                                   ": no quorum; restore the nodes that are down, or remove them "
                                   "with \"docker node rm\"");
   co_await mounts_.secure(draft);
+  // A deploy that has been overtaken must not replace the credentials either.
+  if (const Stack* now = stacks_.find(request.stack); now && now->version() != draft.plan.version)
+    throwNewerRevision(*now);
   co_await renewCredentials(site_, stacks_, request.stack, request.registryAuth);
   if (isNeeded && revision.content.empty()) {
     revision.content = catalog::randomId();
