@@ -150,6 +150,7 @@ def test_a_build_secret_reaches_no_log_layer_or_plan(cluster, git):
     git.commit("secret", project(1, step, "{context: app, secrets: [token]}", "secrets: {token: {external: true}}"))
     shown = [*deploy(one, "shop", *from_git(git, "secret"), "--dry-run")]
     shown += deploy(one, "shop", *from_git(git, "secret"))
+    assert "has a line of a build secret" in "".join(shown)
     assert run_in(one, "shop_app", "cat /size") == str(len(SECRET))
     shown += [*plugin.run(one, "stack", "builds", "shop", "--follow"), *(each.log() for each in cluster)]
     assert all(SECRET not in each for each in shown)

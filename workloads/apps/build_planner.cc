@@ -7,7 +7,6 @@
 #include "base/digest.h"
 #include "docker/built_image.h"
 #include "docker/registry_auth.h"
-#include "labels/text.h"
 #include "workloads/apps/model/mapping.h"
 #include "workloads/apps/tools/git_checkout.h"
 
@@ -21,12 +20,6 @@ std::string followedCommit(const Draft& draft) {
   const std::string prefix = draft.stack.git ? draft.stack.git->remote.text() + "@" : "";
   const std::string& commit = draft.revision.commit;
   return !prefix.empty() && commit.starts_with(prefix) ? commit.substr(prefix.size()) : "";
-}
-
-// BuildKit puts a prefix before each line of a step's output.
-void hideEachLine(std::string_view secret, Redaction& redaction) {
-  for (const labels::Part& line : labels::parts(secret, '\n'))
-    redaction.add(std::string(line.text));
 }
 
 }  // namespace
@@ -140,7 +133,7 @@ base::Task<BuiltImageMap> BuildPlanner::buildCommit(const DeployRequest& request
   for (const std::string& key : file.secrets) {
     const std::string secret = co_await readSecret(request, project, key);
     job.secrets.push_back(base::toBase64(secret));
-    hideEachLine(secret, draft.redaction);
+    draft.redaction.addLines(secret);
   }
   draft.commit.reset();
   if (request.isDryRun) co_return BuiltImageMap();

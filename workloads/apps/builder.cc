@@ -26,6 +26,12 @@ Redaction redactionOfJob(const BuildJob& job) {
   return redaction;
 }
 
+std::vector<std::string> secretLinesOf(const BuildJob& job) {
+  Redaction lines;
+  for (const std::string& each : job.secrets) lines.addLines(base::fromBase64(each).value_or(""));
+  return lines.secrets();
+}
+
 // A step prints the error itself, shortly before the build ends.
 bool endsWithFullDisk(std::string_view output) {
   constexpr size_t searchedBytes = 8'192;
@@ -97,8 +103,9 @@ base::Task<> Builder::accept(BuildJob job) {
   co_await c_.store.update(buildKind, id, take);
   const Redaction redaction = redactionOfJob(job);
   std::unique_ptr<Run>& run = runs_[id];
-  run.reset(new Run{std::move(job), BuildOutput(redaction),
-                    base::Scope(base::tellFaults(c_.log, "builds"))});
+  BuildOutput output(redaction, secretLinesOf(job));
+  run.reset(
+      new Run{std::move(job), std::move(output), base::Scope(base::tellFaults(c_.log, "builds"))});
   run->task.spawn(execute(*run));
   controller_.wake();
 }
@@ -193,6 +200,8 @@ base::Task<> Builder::reconcile() {
     ended.push_back(id);
   }
   for (const std::string& id : ended) {
+    if (const Run& run = *runs_.at(id); run.output.hasPrintedSecret())
+      c_.log.warn(printedSecretWarning, {{"stack", run.job.stack}, {"build", id}});
     co_await saveLog(id, runs_.at(id)->output.encode());
     runs_.erase(id);
   }

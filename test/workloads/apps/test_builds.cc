@@ -180,6 +180,19 @@ Test(build_output, a_color_code_does_not_reveal_a_secret) {
   cr_expect_eq(output.read(0).text, "red ***\n");
 }
 
+Test(build_output, a_printed_build_secret_draws_one_warning) {
+  apps::Redaction redaction;
+  redaction.add("variable");
+  redaction.add("hunter22");
+  apps::BuildOutput output(redaction, {"hunter22"});
+  output.append("variable\n");
+  cr_expect(!output.hasPrintedSecret());
+  output.append("hunter22\nhunter22\n");
+  cr_expect(output.hasPrintedSecret());
+  cr_expect_eq(output.read(0).text,
+               std::string("***\nWARNING: ") + apps::printedSecretWarning + "\n***\n***\n");
+}
+
 Test(build_output, the_last_mebibyte_is_kept_with_its_offsets) {
   apps::BuildOutput output;
   for (int i = 0; i < 2000; i++) output.append(std::string(999, 'x') + "\n");

@@ -56,6 +56,14 @@ void BuildOutput::addLine(std::string line) {
   // A color code inside a secret would keep it from being hidden.
   static const RE2 escapeSequence("\x1b\\[[0-?]*[ -/]*[@-~]", RE2::Latin1);
   RE2::GlobalReplace(&line, escapeSequence, "");
+  const bool isFirstSecret =
+      !hasPrintedSecret_ && std::ranges::any_of(secrets_, [&line](const std::string& each) {
+        return line.find(each) != line.npos;
+      });
+  if (isFirstSecret) {
+    hasPrintedSecret_ = true;
+    text_.append("WARNING: ").append(printedSecretWarning).append("\n");
+  }
   // The line is cut afterwards, so that the cut shows no part of a secret.
   line = redaction_.apply(std::move(line)).substr(0, maxBuildLine);
   if (!base::isText(line))

@@ -71,16 +71,23 @@ struct BuildJob {
   void fields(base::Fields& f);
 };
 
+inline constexpr const char* printedSecretWarning =
+    "the output has a line of a build secret, which stays readable in the engine's build history; "
+    "if that line is confidential, replace the secret";
+
 // The last MiB of a build's output, without its secrets.
 class BuildOutput {
  public:
-  explicit BuildOutput(Redaction redaction = {}) : redaction_(std::move(redaction)) {}
+  // `secrets` are the lines of the build's own secrets, which `redaction` must hide too.
+  explicit BuildOutput(Redaction redaction = {}, std::vector<std::string> secrets = {})
+      : redaction_(std::move(redaction)), secrets_(std::move(secrets)) {}
 
   // Keeps the last line back until it is complete, so that no secret is split.
   void append(std::string_view bytes);
   api::BuildLog read(uint64_t offset) const;
   // Returns the line that best says why the build has failed.
   std::string lastError() const;
+  bool hasPrintedSecret() const { return hasPrintedSecret_; }
 
   // The form of the builder's file.
   std::string encode() const;
@@ -90,6 +97,8 @@ class BuildOutput {
   void addLine(std::string line);
 
   Redaction redaction_;
+  std::vector<std::string> secrets_;
+  bool hasPrintedSecret_ = false;
   std::string text_, partial_;
   uint64_t start_ = 0;  // the offset of `text_`
 };

@@ -2,6 +2,8 @@
 
 #include <re2/re2.h>
 
+#include "labels/text.h"
+
 namespace apps {
 
 bool isSecretName(const std::string& name) {
@@ -11,6 +13,10 @@ bool isSecretName(const std::string& name) {
 void Redaction::add(const std::string& secret) {
   constexpr size_t shortest = 6;  // hiding "true" or "1" would make messages unreadable
   if (secret.size() >= shortest) secrets_.insert(secret);
+}
+
+void Redaction::addLines(std::string_view secret) {
+  for (const labels::Part& line : labels::parts(secret, '\n')) add(std::string(line.text));
 }
 
 void Redaction::add(const Source& source) {

@@ -17,6 +17,8 @@ bool isSecretName(const std::string& name);
 class Redaction {
  public:
   void add(const std::string& secret);
+  // Adds each line by itself, because BuildKit puts a prefix before each line of a step's output.
+  void addLines(std::string_view secret);
   // Adds the variables with such names, also those that the files assign.
   void add(const Source& source);
 
