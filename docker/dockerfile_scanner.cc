@@ -51,6 +51,16 @@ std::string_view valueAfterBuildArg(std::string_view rest) {
   return rest.substr(tag + 2, static_cast<unsigned char>(rest[tag + 1]));
 }
 
+// Returns the position of the brace that closes the one at the start of `text`, or its size.
+size_t closingBrace(std::string_view text) {
+  size_t depth = 0;
+  for (size_t i = 0; i < text.size(); i++) {
+    if (text[i] == '{') depth++;
+    if (text[i] == '}' && --depth == 0) return i;
+  }
+  return text.size();
+}
+
 }  // namespace
 
 std::vector<std::string> DockerfileScanner::scan(std::string_view bytes) {
@@ -80,8 +90,8 @@ void DockerfileScanner::readArg(std::string_view rest) {
   arguments_.emplace(definition.substr(0, equals), std::move(value));
 }
 
-// Removes quotes and replaces $NAME, ${NAME}, ${NAME:-DEFAULT} and ${NAME:+WORD}. WORD can have
-// $NAME.
+// Removes quotes and replaces $NAME, ${NAME}, ${NAME:-DEFAULT} and ${NAME:+WORD}. DEFAULT and WORD
+// are expanded too.
 std::string DockerfileScanner::expand(std::string_view operand) const {
   constexpr std::string_view nameCharacters =
       "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789_";
@@ -95,7 +105,7 @@ std::string DockerfileScanner::expand(std::string_view operand) const {
     }
     const bool isBraced = operand.starts_with('{');
     std::string_view reference = isBraced
-                                     ? operand.substr(1, operand.find('}') - 1)
+                                     ? operand.substr(1, closingBrace(operand) - 1)
                                      : operand.substr(0, operand.find_first_not_of(nameCharacters));
     operand.remove_prefix(std::min(operand.size(), reference.size() + (isBraced ? 2 : 0)));
     const size_t colon = std::min(reference.find(':'), reference.size());
@@ -103,12 +113,11 @@ std::string DockerfileScanner::expand(std::string_view operand) const {
     auto value = arguments_.find(reference.substr(0, colon));
     const bool isSet = value != arguments_.end() && !value->second.empty();
     if (modifier.starts_with(":+")) {
-      // Braces do not nest here, so this ends at the next level.
-      if (isSet && modifier.find('{') == modifier.npos) expanded += expand(modifier.substr(2));
+      if (isSet) expanded += expand(modifier.substr(2));
     } else if (isSet) {
       expanded += value->second;
     } else if (modifier.starts_with(":-")) {
-      expanded += modifier.substr(2);
+      expanded += expand(modifier.substr(2));
     }
   }
   return expanded;

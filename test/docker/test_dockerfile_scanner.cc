@@ -36,6 +36,8 @@ Test(dockerfile_scanner, instructions_name_images) {
       {"FROM ${BASE:-base:5}\n", {"base:5"}},
       {"ARG R=example.com\nFROM ${R:+$R/}base:6\n", {"example.com/base:6"}},
       {"FROM ${R:+$R/}base:7\n", {"base:7"}},
+      {"ARG R=example.com\nFROM ${R:+${R}/}base:8\n", {"example.com/base:8"}},
+      {"ARG B=base\nFROM ${UNSET:-${B}:9}\n", {"base:9"}},
       {"from redis import Redis\n", {}},
       {"FROM\nFROM $UNSET\n", {}},
   };
