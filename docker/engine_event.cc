@@ -4,6 +4,7 @@
 #include <initializer_list>
 
 #include "base/json.h"
+#include "docker/image_reference.h"
 
 namespace docker {
 namespace {
@@ -51,9 +52,18 @@ std::optional<std::string> removedVolume(const EventHead& event) {
 }
 
 std::optional<std::string> givenTag(const EventHead& event, std::string_view json) {
-  if (event.type != "image" || event.action != "tag") return std::nullopt;
+  if (event.type != "image") return std::nullopt;
+  if (event.action == "pull") {
+    // A name without a tag stands for a pull of all tags.
+    const std::optional<ImageReference> pulled = parseImageReference(event.actor);
+    if (!pulled || pulled->tag.empty() || !pulled->digest.empty()) return std::nullopt;
+    return pulled->listed();
+  }
+  if (event.action != "tag") return std::nullopt;
+  // A build into the classic store leaves out ":latest".
   const rapidjson::Document parsed = base::parseJson(json);
-  return std::string(base::text(base::child(base::child(parsed, "Actor"), "Attributes"), "name"));
+  return listedImageName(
+      base::text(base::child(base::child(parsed, "Actor"), "Attributes"), "name"));
 }
 
 bool isReload(const EventHead& event) {

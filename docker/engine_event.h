@@ -29,7 +29,7 @@ bool isUrgent(const EventHead& event);
 std::optional<std::string> removedContainer(const EventHead& event);
 std::optional<std::string> removedVolume(const EventHead& event);
 
-// Returns the name that an event "tag" gives to its image, and otherwise nothing.
+// Returns the tag that a build, a pull or `docker tag` has set, as the engine lists it.
 std::optional<std::string> givenTag(const EventHead& event, std::string_view json);
 
 // Whether its configuration, and with it its labels, may have changed.

@@ -32,6 +32,7 @@ Context::Context(base::Loop& loop, base::Log& log, base::MetricRegistry& metrics
   index.follow(feed);
   objects.follow(feed);
   publisher.follow(feed);
+  locator.setImagesPublished([this] { return publisher.imagesPublished(); });
   // Shared only because a std::function must be copyable.
   const auto foreign = std::make_shared<ForeignHolders>(agent, view, whole.feed);
   agent.lookUpClaims([this, foreign](const std::string& claim) {

@@ -323,6 +323,11 @@ base::Task<Locator::Said> Locator::inspectOn(std::vector<cluster::Node> nodes, K
   said.replies = co_await askEach(engine_, std::move(nodes), std::move(callFor));
   if (kind != Kind::image) co_return said;
   std::string name = decoded(object);
+  // A build or a pull may just have set our outdated tag again.
+  const cluster::NodeId self = nodes_.self();
+  if (imagesPublished_ && isStale(self, name, objects_.tags().imageOn(self, name)) &&
+      std::ranges::any_of(said.replies, [](const NodeReply& each) { return each.node.self; }))
+    co_await imagesPublished_();
   for (NodeReply& each : said.replies) {
     if (each.status != 200) continue;
     if (!isStale(each.node.id, name, base::text(base::parseJson(each.body), "Id"))) continue;

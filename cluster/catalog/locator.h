@@ -15,6 +15,7 @@
 // another one could be taken for it is one that cannot be reached waited for.
 
 #include <deque>
+#include <functional>
 #include <map>
 #include <memory>
 #include <optional>
@@ -51,6 +52,11 @@ class Locator {
   Locator(docker::Engine& engine, const cluster::Nodes& nodes, const ContainerIndex& index,
           const ObjectIndex& objects)
       : engine_(engine), nodes_(nodes), index_(index), objects_(objects) {}
+
+  // `wait` returns once this node has published what its engine has reported about images.
+  void setImagesPublished(std::function<base::Task<>()> wait) {
+    imagesPublished_ = std::move(wait);
+  }
 
   // `object` as it stands in a path: not decoded.
   base::Task<Located> find(Kind kind, std::string object);
@@ -131,6 +137,7 @@ class Locator {
   const cluster::Nodes& nodes_;
   const ContainerIndex& index_;
   const ObjectIndex& objects_;
+  std::function<base::Task<>()> imagesPublished_;
   std::map<std::string, cluster::NodeId> execs_;
   std::deque<std::string> execOrder_;
   mutable std::shared_ptr<const ShownImageIds> shownIds_;

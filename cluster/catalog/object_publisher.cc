@@ -126,10 +126,10 @@ void ObjectPublisher::changed(docker::ObjectKind kind) {
   }
 }
 
-void ObjectPublisher::tagged(std::string_view name, std::string_view image) {
-  if (!ourTags_) return;
-  const auto known = ourTags_->find(name);
-  if (known != ourTags_->end() && known->second == image) ourTags_->erase(known);
+void ObjectPublisher::tagged(std::string name) {
+  if (!started_) return;
+  newlySet_.insert(std::move(name));
+  changed(docker::ObjectKind::image);
 }
 
 void ObjectPublisher::allChanged() {
@@ -174,6 +174,8 @@ base::Task<> ObjectPublisher::read(Kept& kept) {
 
 // False if we are in no cluster any more.
 base::Task<bool> ObjectPublisher::publish(Kept& kept) {
+  if (kept.source.kind == docker::ObjectKind::image)
+    setBeforeReading_.merge(std::exchange(newlySet_, {}));
   base::HttpReply reply =
       co_await engine_.call(base::httpGet(kept.source.target, listAnswerTimeout, maxList));
   if (!started_ || !nodes_.clustered()) co_return false;
@@ -218,6 +220,11 @@ base::Task<bool> ObjectPublisher::addContents(Records& images) {
 // After the records of images, so that who hears what a tag means can see who has it.
 base::Task<> ObjectPublisher::tellTags(Records images, std::function<bool()> goesOn) {
   Tags now = tagsIn(images);
+  for (const std::string& name : std::exchange(setBeforeReading_, {})) {
+    if (ourTags_ && now.contains(name) && ourTags_->contains(name) &&
+        ourTags_->at(name) == now.at(name))
+      ourTags_->erase(name);
+  }
   Records records = tagsToTell(tags_, nodes_.self(), ourTags_, now, isFetched_);
   ourTags_ = std::move(now);
   co_await publishAll(loop_, ours_, tagRecords, std::move(records), std::move(goesOn));

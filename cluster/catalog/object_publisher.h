@@ -8,6 +8,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -53,9 +54,8 @@ class ObjectPublisher {
 
   // Something about this kind may have changed.
   void changed(docker::ObjectKind kind);
-  // The engine has given an image a name. That is news to other nodes even if it had that name
-  // here.
-  void tagged(std::string_view name, std::string_view image);
+  // The engine has set this tag. That is news to other nodes even if the tag has not moved here.
+  void tagged(std::string name);
   // Events may have been lost.
   void allChanged();
   // Repeats from now on what other nodes tell of tags that our engine has. The feed must be closed
@@ -80,6 +80,8 @@ class ObjectPublisher {
   IsFetched isFetched_;
   std::function<void()> complete_;
   std::optional<Tags> ourTags_;  // of our engine, as last read since start()
+  // The tags that were set since the last reading began, and those that it has to publish.
+  std::set<std::string> newlySet_, setBeforeReading_;
   InspectedImages contents_;
   bool started_ = false;
   uint64_t starts_ = 0;  // how often it was

@@ -79,7 +79,7 @@ Publisher::Publisher(const Runtime& runtime, docker::Engine& engine, docker::Eng
                     records_.erase(std::string(docker::recordsOf(docker::ObjectKind::volume)) +
                                    *name);
                   if (std::optional<std::string> tag = docker::givenTag(event, json))
-                    objectPublisher_.tagged(*tag, event.actor);
+                    objectPublisher_.tagged(std::move(*tag));
                   if (docker::isUrgent(event)) publishBy(loop_.now() + soon);
                   if (std::optional<docker::ObjectKind> kind = docker::objectChange(event))
                     objectPublisher_.changed(*kind);

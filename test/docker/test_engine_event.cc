@@ -79,3 +79,18 @@ Test(engine_event, a_reload_of_the_engine_s_configuration) {
                             "{\"Type\":\"daemon\",\"Action\":5}"})
     cr_expect_not(isReload(readEventHead(other)), "%s", other);
 }
+
+// The events are those of Engine 28 with both image stores.
+Test(engine_event, a_tag_is_set_by_a_build_and_by_a_pull) {
+  const auto tagOf = [](const std::string& action, const std::string& id, const std::string& name) {
+    const std::string json = R"({"Type":"image","Action":")" + action + R"(","Actor":{"ID":")" +
+                             id + R"(","Attributes":{"name":")" + name + R"("}}})";
+    return givenTag(readEventHead(json), json).value_or("none");
+  };
+  cr_expect_eq(tagOf("tag", "sha256:36d9", "shop-web"), "shop-web:latest");
+  cr_expect_eq(tagOf("tag", "sha256:36d9", "host:5000/web:1"), "host:5000/web:1");
+  cr_expect_eq(tagOf("pull", "host:5000/web:1", "host:5000/web"), "host:5000/web:1");
+  cr_expect_eq(tagOf("pull", "host:5000/web", "host:5000/web"), "none");
+  cr_expect_eq(tagOf("pull", "web:1@sha256:" + std::string(64, 'a'), "web"), "none");
+  cr_expect_eq(tagOf("push", "host:5000/web:1", "host:5000/web"), "none");
+}

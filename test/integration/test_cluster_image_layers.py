@@ -7,6 +7,7 @@ import pytest
 
 from harness import toolchain
 from harness.cluster import Lab, clustered
+from harness.engine import wait_until
 from harness.images import build, layers, run_printing
 
 BASE_BYTES = 3_000_000
@@ -23,6 +24,10 @@ def build_base(node, name, directory):
     # Engine 28's containerd store does not pull a layer that it has unpacked before, and then cannot inspect the image.
     (directory / "Dockerfile").write_text("FROM scratch\nCOPY random /\nCOPY --from=busybox /bin /bin\n")
     node.docker("build", "--tag", name, directory, env={"DOCKER_BUILDKIT": "0"})
+
+
+def layers_through(node, image):
+    return node.api.get(f"/images/{image}/json").json()["RootFS"]["Layers"]
 
 
 def check_is_complete(node, image, word):
@@ -119,3 +124,23 @@ def test_an_image_arrives_whole_just_after_its_removal(cluster, tmp_path):
         assert run_printing(source, target, f"again:{number}") == "whole"
         source.direct.docker("tag", f"again:{number}", f"again:{number + 1}")
         target.direct.docker("rmi", f"again:{number}")
+
+
+@pytest.mark.parametrize("store", STORES[:2])
+@pytest.mark.parametrize("way", ["build", "pull"])
+def test_a_revert_through_a_node_with_the_earlier_image_takes_effect(cluster, store, way):
+    first, second = cluster[STORES.index(store)], cluster[2]
+    name = f"{first.host.address}:5000/reverted-by-{way}"
+
+    def build_old():
+        first.docker("build", "--tag", name, "-", input=b"FROM busybox\nRUN echo old >/v\nCMD cat /v",
+                     env={"DOCKER_BUILDKIT": "1"})
+
+    build_old()
+    first.docker("push", name)
+    old = layers(first, name)
+    build(second, name, "new")
+    wait_until(lambda: layers_through(first, name) == layers(second, name))
+    {"build": build_old, "pull": lambda: first.docker("pull", name)}[way]()
+    assert layers_through(first, name) == old
+    assert run_printing(first, second, name) == "old"
