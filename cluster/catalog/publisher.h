@@ -63,6 +63,8 @@ class Publisher {
 
   // The engine has loaded an image, and its event may not have arrived yet.
   void imagesChanged() { objectPublisher_.changed(docker::ObjectKind::image); }
+  // The engine has set this tag, and sends no event with its name.
+  void tagged(std::string name) { objectPublisher_.tagged(std::move(name)); }
   // Waits up to a second until the changes of images that the engine has reported are published.
   base::Task<> imagesPublished();
 

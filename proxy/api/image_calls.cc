@@ -18,6 +18,7 @@
 #include "docker/version.h"
 #include "proxy/api/chosen_answer.h"
 #include "proxy/api/moved_tags.h"
+#include "proxy/http/build_results.h"
 #include "proxy/http/json_body.h"
 #include "proxy/http/respond.h"
 #include "proxy/merge/image_ids.h"
@@ -52,6 +53,12 @@ bool isCut(const docker::FilteredQuery& query) {
 int64_t createdIn(std::string_view inspection) {
   rapidjson::Document json = base::parseJson(inspection);
   return docker::parseTime(base::text(json, "Created"));
+}
+
+base::Task<> publishLoadedTags(catalog::Publisher& publisher, std::vector<BuiltImage> images) {
+  for (const BuiltImage& each : images)
+    publisher.tagged(docker::listedImageName(each.names.front()));
+  co_return;
 }
 
 }  // namespace
@@ -460,6 +467,16 @@ base::Task<> ImageCalls::pull(Exchange& exchange, RouteMatch match) {
   } else {
     co_await parts_.local.passWith(exchange, match, std::move(options));
   }
+}
+
+// The engine's event of a load has no name.
+base::Task<> ImageCalls::load(Exchange& exchange, RouteMatch match) {
+  RelayOptions options;
+  options.inspectResponse =
+      [this, scanner = std::make_shared<LoadProgressScanner>()](std::string_view bytes) {
+        return publishLoadedTags(parts_.publisher, scanner->scan(bytes));
+      };
+  return parts_.local.passWith(exchange, match, std::move(options));
 }
 
 base::Task<> ImageCalls::distribution(Exchange& exchange, RouteMatch match) {

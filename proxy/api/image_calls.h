@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "base/status.h"
+#include "cluster/catalog/publisher.h"
 #include "cluster/catalog/stale_tags.h"
 #include "cluster/causality.h"
 #include "docker/filtered_query.h"
@@ -29,6 +30,7 @@ class ImageCalls {
     AllNodes& all;
     orchestrator::AdminImages& adminImages;
     cluster::Causality& causality;
+    catalog::Publisher& publisher;
   };
   explicit ImageCalls(Parts parts) : parts_(parts) {}
 
@@ -50,6 +52,8 @@ class ImageCalls {
   base::Task<> push(Exchange& exchange, RouteMatch match);
   // POST /images/create, on the node where the container that asks for it is to be.
   base::Task<> pull(Exchange& exchange, RouteMatch match);
+  // POST /images/load
+  base::Task<> load(Exchange& exchange, RouteMatch match);
   // GET /distribution/{name}/json
   base::Task<> distribution(Exchange& exchange, RouteMatch match);
 

@@ -195,7 +195,7 @@ constexpr Route table[] = {
     {"GET", "/images/{name...}/attestations", "image.read", inCluster<&ObjectCalls::image>},
     {"POST", "/images/create", "image.pull", inCluster<&ImageCalls::pull>,
      changesContainers | takesForm},
-    {"POST", "/images/load", "image.load", engine, changesContainers},
+    {"POST", "/images/load", "image.load", inCluster<&ImageCalls::load>, changesContainers},
     {"POST", "/images/prune", "image.prune", inCluster<&PruneCalls::images>,
      changesContainers | takesForm},
     {"POST", "/images/{name...}/push", "image.push", inCluster<&ImageCalls::push>, takesForm},

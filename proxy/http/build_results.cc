@@ -84,6 +84,23 @@ bool BuildProgressScanner::endsBuild(std::string_view line) {
                           output.starts_with("Successfully tagged "));
 }
 
+std::vector<BuiltImage> LoadProgressScanner::scan(std::string_view bytes) {
+  constexpr std::string_view prefix = "Loaded image: ";
+  std::vector<BuiltImage> found;
+  for (const char each : bytes) {
+    if (each != '\n') {
+      if (line_.size() < maxProgressLine) line_ += each;
+      continue;
+    }
+    const rapidjson::Document json = base::parseJson(std::exchange(line_, {}));
+    std::string_view output = base::text(json, "stream");
+    if (!output.starts_with(prefix)) continue;
+    output.remove_prefix(prefix.size());
+    found.push_back({{std::string(output.substr(0, output.find('\n')))}, {}});
+  }
+  return found;
+}
+
 std::vector<BuiltImage> SolveScanner::scan(std::string_view bytes) {
   const auto fillTo = [&](size_t size) {
     const size_t taken = std::min(bytes.size(), size - std::min(size, frame_.size()));

@@ -1,8 +1,8 @@
 #pragma once
 
-// Reads along with an engine's response to a build, and finds the images that it has tagged. The
-// response names the ID of what was built, whereas a tag may have been moved before anybody looks
-// at it. Pure.
+// Reads along with an engine's response to a build or a load, and finds the images that it has
+// tagged. The response names the ID of what was built, whereas a tag may have been moved before
+// anybody looks at it. Pure.
 
 #include <cstdint>
 #include <map>
@@ -32,6 +32,15 @@ class BuildProgressScanner {
   std::vector<std::string> names_;
   bool isQuiet_ = false;
   std::string line_, id_;
+};
+
+// For the lines of JSON with which POST /images/load responds. The results have no IDs.
+class LoadProgressScanner {
+ public:
+  std::vector<BuiltImage> scan(std::string_view bytes);
+
+ private:
+  std::string line_;
 };
 
 // For the server's side of an HTTP/2 connection to BuildKit, on which it finds each SolveResponse.

@@ -24,5 +24,6 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   const std::string_view bytes(reinterpret_cast<const char*>(data), size);
   compareSplits(proxy::SolveScanner(), bytes);
   compareSplits(proxy::BuildProgressScanner("t=a"), bytes);
+  compareSplits(proxy::LoadProgressScanner(), bytes);
   return 0;
 }

@@ -127,7 +127,7 @@ def test_an_image_arrives_whole_just_after_its_removal(cluster, tmp_path):
 
 
 @pytest.mark.parametrize("store", STORES[:2])
-@pytest.mark.parametrize("way", ["build", "pull"])
+@pytest.mark.parametrize("way", ["build", "pull", "load"])
 def test_a_revert_through_a_node_with_the_earlier_image_takes_effect(cluster, store, way):
     first, second = cluster[STORES.index(store)], cluster[2]
     name = f"{first.host.address}:5000/reverted-by-{way}"
@@ -138,9 +138,10 @@ def test_a_revert_through_a_node_with_the_earlier_image_takes_effect(cluster, st
 
     build_old()
     first.docker("push", name)
-    old = layers(first, name)
+    old, archive = layers(first, name), first.cli("save", name).stdout
     build(second, name, "new")
     wait_until(lambda: layers_through(first, name) == layers(second, name))
-    {"build": build_old, "pull": lambda: first.docker("pull", name)}[way]()
+    {"build": build_old, "pull": lambda: first.docker("pull", name),
+     "load": lambda: first.docker("load", input=archive)}[way]()
     assert layers_through(first, name) == old
     assert run_printing(first, second, name) == "old"

@@ -71,3 +71,11 @@ Test(build_results, a_file_or_a_log_cannot_pass_for_a_result) {
       dataFrame(1, grpcMessage(protobufField(1, forged))) + dataFrame(1, grpcMessage(forged));
   cr_expect(scanBytewise(proxy::SolveScanner(), bytes).empty());
 }
+
+Test(load_progress, only_tags_are_reported) {
+  const std::string response =
+      "24\r\n{\"stream\":\"Loaded image: web:1\\n\"}\r\n\r\n"
+      "2d\r\n{\"stream\":\"Loaded image ID: sha256:36d9\\n\"}\r\n\r\n{\"stream\":5}\n0\r\n\r\n";
+  const BuiltImages expected{{{"web:1"}, {}}};
+  cr_expect(scanBytewise(proxy::LoadProgressScanner(), response) == expected);
+}
