@@ -7,7 +7,9 @@
 namespace docker {
 namespace {
 
-constexpr size_t longestInstruction = 512, mostArguments = 1'024;
+constexpr size_t longestInstruction = 512, mostArguments = 1'024, mostValues = 64;
+constexpr std::string_view nameCharacters =
+    "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789_";
 
 // Calls `visit` with the text that follows each occurrence of `keyword`.
 template <class Visit>
@@ -19,9 +21,13 @@ void afterEach(std::string_view text, std::string_view keyword, Visit visit) {
   }
 }
 
-// Removes the first word, and the blanks before it, from `text`.
+// Removes the first word, and the blanks and line continuations before it, from `text`.
 std::string_view takeOperand(std::string_view& text) {
-  text.remove_prefix(std::min(text.size(), text.find_first_not_of(" \t")));
+  for (;;) {
+    text.remove_prefix(std::min(text.size(), text.find_first_not_of(" \t")));
+    if (!text.starts_with("\\\n") && !text.starts_with("\\\r\n")) break;
+    text.remove_prefix(text.find('\n') + 1);
+  }
   const auto* end = std::find_if(text.begin(), text.end(), [](unsigned char each) {
     return !std::isgraph(each) || each == ',';
   });
@@ -44,11 +50,20 @@ std::string_view imageAfterFrom(std::string_view rest) {
   return next.empty() || next == "AS" || next == "as" || next == "As" ? image : std::string_view();
 }
 
-// BuildKit's solve request has the Protobuf map entry "build-arg:NAME", 0x12, length, value.
-std::string_view valueAfterBuildArg(std::string_view rest) {
-  size_t tag = rest.find('\x12');
+// BuildKit's solve request has Protobuf map entries such as "build-arg:NAME", 0x12, length, value.
+// Returns the name and the value, which is empty if it is incomplete or too long for an image.
+std::pair<std::string_view, std::string_view> solveOption(std::string_view rest) {
+  const size_t tag = rest.find('\x12');
   if (tag == std::string_view::npos || tag + 1 == rest.size()) return {};
-  return rest.substr(tag + 2, static_cast<unsigned char>(rest[tag + 1]));
+  const auto length = static_cast<unsigned char>(rest[tag + 1]);
+  if (length > 0x7f || length > rest.size() - tag - 2) return {};
+  return {rest.substr(0, tag), rest.substr(tag + 2, length)};
+}
+
+void addValue(DockerfileScanner::Values& values, std::string value) {
+  if (values.size() < mostValues && value.size() <= longestInstruction &&
+      std::ranges::count(values, value) == 0)
+    values.push_back(std::move(value));
 }
 
 // Returns the position of the brace that closes the one at the start of `text`, or its size.
@@ -64,63 +79,106 @@ size_t closingBrace(std::string_view text) {
 }  // namespace
 
 std::vector<std::string> DockerfileScanner::scan(std::string_view bytes) {
+  constexpr std::string_view imageScheme = "docker-image://", endOfStepNumber = "] ";
+  const bool isCut = window_.size() == longestInstruction;
   window_.append(bytes);
   std::vector<std::string> images;
-  auto add = [&](std::string image) {
-    if (!image.empty()) images.push_back(std::move(image));
+  auto add = [&](std::string_view image) {
+    if (!image.empty()) images.emplace_back(image);
   };
-  for (std::string_view keyword : {"ARG ", "arg "})
-    afterEach(window_, keyword, [&](std::string_view rest) { readArg(rest); });
-  for (std::string_view keyword : {"FROM", "From", "from"})
-    afterEach(window_, keyword, [&](std::string_view rest) { add(expand(imageAfterFrom(rest))); });
   afterEach(window_, "build-arg:", [&](std::string_view rest) {
-    add(std::string(valueAfterBuildArg(rest)));
+    const auto [name, value] = solveOption(rest);
+    remember(name, value);
+    add(value);
   });
+  afterEach(window_, "context:", [&](std::string_view rest) {
+    const std::string_view value = solveOption(rest).second;
+    if (value.starts_with(imageScheme)) add(value.substr(imageScheme.size()));
+  });
+  for (std::string_view keyword : {"ARG ", "arg "})
+    afterEach(window_, keyword, [&](std::string_view rest) { readDefaults(rest); });
+  for (std::string_view keyword : {"FROM", "From", "from"}) {
+    afterEach(window_, keyword, [&](std::string_view rest) {
+      // A client sends the titles of steps back, such as "[1/2] FROM base". The engine has read
+      // that image's configuration by then, and would combine it with the layers of a fetched one.
+      const std::string_view before(window_.data(), rest.data() - keyword.size());
+      if (before.ends_with(endOfStepNumber) || (isCut && before.size() < endOfStepNumber.size()))
+        return;
+      for (const std::string& each : expand(imageAfterFrom(rest))) add(each);
+    });
+  }
   window_.erase(0, window_.size() - std::min(window_.size(), longestInstruction));
   return images;
 }
 
-void DockerfileScanner::readArg(std::string_view rest) {
-  std::string_view definition = takeOperand(rest);
-  size_t equals = definition.find('=');
-  // At the end of the bytes, the value may be incomplete.
-  if (equals == std::string_view::npos || rest.empty() || arguments_.size() >= mostArguments)
-    return;
-  std::string value = expand(definition.substr(equals + 1));
-  arguments_.emplace(definition.substr(0, equals), std::move(value));
+void DockerfileScanner::readDefaults(std::string_view rest) {
+  // At the end of the bytes, a value may be incomplete.
+  for (std::string_view definition = takeOperand(rest);
+       !definition.empty() && !rest.empty() && defaults_.size() < mostArguments;
+       definition = takeOperand(rest)) {
+    const size_t equals = definition.find('=');
+    if (equals != std::string_view::npos)
+      defaults_.emplace(definition.substr(0, equals), expand(definition.substr(equals + 1)));
+  }
 }
 
-// Removes quotes and replaces $NAME, ${NAME}, ${NAME:-DEFAULT} and ${NAME:+WORD}. DEFAULT and WORD
-// are expanded too.
-std::string DockerfileScanner::expand(std::string_view operand) const {
-  constexpr std::string_view nameCharacters =
-      "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789_";
-  std::string expanded;
-  while (!operand.empty() && expanded.size() < longestInstruction) {
+void DockerfileScanner::remember(std::string_view name, std::string_view value) {
+  if (value.empty()) return;
+  if (seen_->size() == mostArguments) seen_->clear();
+  Values& values = (*seen_)[std::string(name)];
+  std::erase(values, value);
+  values.emplace(values.begin(), value);
+  values.resize(std::min(values.size(), mostValues / 2));
+}
+
+// An empty value stands for an argument that is not set.
+DockerfileScanner::Values DockerfileScanner::valuesOf(std::string_view name) const {
+  if (const auto given = given_.find(name); given != given_.end()) return {given->second};
+  const auto seen = seen_->find(name);
+  Values values = seen == seen_->end() ? Values() : seen->second;
+  const auto defaults = defaults_.find(name);
+  for (const std::string& each : defaults == defaults_.end() ? Values{""} : defaults->second)
+    addValue(values, each);
+  return values;
+}
+
+// `reference` is NAME, NAME:-DEFAULT or NAME:+WORD, with or without the colon.
+DockerfileScanner::Values DockerfileScanner::substitute(std::string_view reference) const {
+  const std::string_view name = reference.substr(0, reference.find_first_not_of(nameCharacters));
+  std::string_view modifier = reference.substr(name.size());
+  if (modifier.starts_with(':')) modifier.remove_prefix(1);
+  const bool hasDefault = modifier.starts_with('-'), hasWord = modifier.starts_with('+');
+  const Values words = hasDefault || hasWord ? expand(modifier.substr(1)) : Values();
+  Values results;
+  for (const std::string& value : valuesOf(name)) {
+    const bool takesWord = value.empty() ? hasDefault : hasWord;
+    for (const std::string& each : takesWord ? words : Values{value}) addValue(results, each);
+  }
+  return results;
+}
+
+// Removes quotes and replaces variables.
+DockerfileScanner::Values DockerfileScanner::expand(std::string_view operand) const {
+  Values results{""};
+  while (!operand.empty()) {
     const char first = operand.front();
     operand.remove_prefix(1);
+    if (first == '"' || first == '\'') continue;
     if (first != '$') {
-      if (first != '"' && first != '\'') expanded += first;
+      for (std::string& each : results) each += first;
       continue;
     }
     const bool isBraced = operand.starts_with('{');
-    std::string_view reference = isBraced
-                                     ? operand.substr(1, closingBrace(operand) - 1)
-                                     : operand.substr(0, operand.find_first_not_of(nameCharacters));
+    const std::string_view reference =
+        isBraced ? operand.substr(1, closingBrace(operand) - 1)
+                 : operand.substr(0, operand.find_first_not_of(nameCharacters));
     operand.remove_prefix(std::min(operand.size(), reference.size() + (isBraced ? 2 : 0)));
-    const size_t colon = std::min(reference.find(':'), reference.size());
-    const std::string_view modifier = reference.substr(colon);
-    auto value = arguments_.find(reference.substr(0, colon));
-    const bool isSet = value != arguments_.end() && !value->second.empty();
-    if (modifier.starts_with(":+")) {
-      if (isSet) expanded += expand(modifier.substr(2));
-    } else if (isSet) {
-      expanded += value->second;
-    } else if (modifier.starts_with(":-")) {
-      expanded += expand(modifier.substr(2));
+    const Values starts = std::exchange(results, {});
+    for (const std::string& value : substitute(reference)) {
+      for (const std::string& start : starts) addValue(results, start + value);
     }
   }
-  return expanded;
+  return results;
 }
 
 }  // namespace docker

@@ -10,6 +10,7 @@
 #include <cstddef>
 #include <functional>
 #include <map>
+#include <memory>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -20,18 +21,31 @@ namespace docker {
 class DockerfileScanner {
  public:
   using Arguments = std::map<std::string, std::string, std::less<>>;
-  // `buildArgs` take precedence over the defaults of ARG instructions.
-  explicit DockerfileScanner(Arguments buildArgs = {}) : arguments_(std::move(buildArgs)) {}
+  using Values = std::vector<std::string>;
+  // BuildKit gets a build's arguments and its Dockerfile on two connections, and nothing that the
+  // scanner reads ties them together. Scanners therefore share the arguments that they have seen.
+  using SeenArguments = std::map<std::string, Values, std::less<>>;
 
-  // Takes the next bytes. Returns the operands of FROM, --from= and from=, and the values of
-  // BuildKit's build arguments. A name may be returned more than once.
+  // `buildArgs` take precedence over the defaults of ARG instructions.
+  explicit DockerfileScanner(Arguments buildArgs = {}, std::shared_ptr<SeenArguments> seen =
+                                                           std::make_shared<SeenArguments>())
+      : given_(std::move(buildArgs)), seen_(std::move(seen)) {}
+
+  // Takes the next bytes. Returns the operands of FROM, --from= and from=, for each value that
+  // their variables may have. It also returns the images of BuildKit's named contexts, and the
+  // values of its build arguments. A name may be returned more than once.
   std::vector<std::string> scan(std::string_view bytes);
 
  private:
-  void readArg(std::string_view rest);
-  std::string expand(std::string_view operand) const;
+  void readDefaults(std::string_view rest);
+  void remember(std::string_view name, std::string_view value);
+  Values valuesOf(std::string_view name) const;
+  Values substitute(std::string_view reference) const;
+  Values expand(std::string_view operand) const;
 
-  Arguments arguments_;
+  Arguments given_;
+  std::map<std::string, Values, std::less<>> defaults_;
+  std::shared_ptr<SeenArguments> seen_;
   std::string window_;  // the end of the previous bytes, in which an instruction may have begun
 };
 

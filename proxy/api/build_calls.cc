@@ -88,8 +88,11 @@ base::Transfer::Inspect BuildCalls::imageFetcher(std::string_view query) {
         arguments.emplace(base::asText(each.name), base::asText(each.value));
     }
   }
+  auto seen = seenArguments_.lock();
+  if (!seen) seenArguments_ = seen = std::make_shared<docker::DockerfileScanner::SeenArguments>();
   // Shared by the copies of the returned function.
-  auto scan = std::make_shared<Scan>(Scan{docker::DockerfileScanner(std::move(arguments))});
+  auto scan = std::make_shared<Scan>(
+      Scan{docker::DockerfileScanner(std::move(arguments), std::move(seen))});
   return [this, scan](std::string_view bytes) { return fetchNamedImages(scan, bytes); };
 }
 

@@ -56,6 +56,7 @@ class BuildCalls {
   base::Task<> record(std::vector<BuiltImage> images);
 
   Parts parts_;
+  std::weak_ptr<docker::DockerfileScanner::SeenArguments> seenArguments_;  // of the open streams
 };
 
 }  // namespace proxy

@@ -38,6 +38,13 @@ Test(dockerfile_scanner, instructions_name_images) {
       {"FROM ${R:+$R/}base:7\n", {"base:7"}},
       {"ARG R=example.com\nFROM ${R:+${R}/}base:8\n", {"example.com/base:8"}},
       {"ARG B=base\nFROM ${UNSET:-${B}:9}\n", {"base:9"}},
+      {"ARG A=x B=base:10\nFROM $B\n", {"base:10"}},
+      {"FROM \\\n  base:11 \\\r\n  AS build\n", {"base:11"}},
+      {"FROM ${B-base:12}\n", {"base:12"}},
+      {"[1/2] FROM docker.io/library/base:13\n", {}},
+      {"context:base\x12\x16"
+       "docker-image://base:14:more",
+       {"base:14"}},
       {"from redis import Redis\n", {}},
       {"FROM\nFROM $UNSET\n", {}},
   };
@@ -46,6 +53,20 @@ Test(dockerfile_scanner, instructions_name_images) {
 
 Test(dockerfile_scanner, a_build_argument_overrides_its_default) {
   cr_expect(scanned("ARG TAG=1\nFROM base:$TAG\n", {{"TAG", "2"}}) == ImageNames{"base:2"});
+}
+
+Test(dockerfile_scanner, the_arguments_of_another_connection_count) {
+  const auto seen = std::make_shared<docker::DockerfileScanner::SeenArguments>();
+  docker::DockerfileScanner solve({}, seen), session({}, seen);
+  solve.scan("build-arg:TAG\x12\x02v2 build-arg:TAG\x12\x02v3");
+  const std::vector<std::string> names = session.scan("ARG TAG=v1\nARG B=base:$TAG\nFROM $B\n");
+  const ImageNames expected{"base:v1", "base:v2", "base:v3"};
+  cr_expect(ImageNames(names.begin(), names.end()) == expected);
+}
+
+Test(dockerfile_scanner, the_title_of_a_step_is_skipped_wherever_the_bytes_are_cut) {
+  const std::string text = "[1/2] FROM base:1\n" + std::string(600, ' ');
+  for (size_t step = 1; step < 4; step++) cr_expect(scanned(text, {}, step).empty(), "%zu", step);
 }
 
 Test(dockerfile_scanner, an_instruction_may_arrive_in_pieces) {

@@ -145,3 +145,19 @@ def test_a_revert_through_a_node_with_the_earlier_image_takes_effect(cluster, st
      "load": lambda: first.docker("load", input=archive)}[way]()
     assert layers_through(first, name) == old
     assert run_printing(first, second, name) == "old"
+
+
+@pytest.mark.current_docker
+@pytest.mark.parametrize("store", STORES[:2])
+@pytest.mark.parametrize("start, option", [("ARG TAG=dev\nFROM moved:${TAG}", "--build-arg=TAG=stable"),
+                                           ("FROM base", "--build-context=base=docker-image://moved:stable")],
+                         ids=["argument", "context"])
+def test_a_build_starts_from_the_base_that_another_node_has_rebuilt(cluster, store, start, option, tmp_path):
+    builder, other = cluster[STORES.index(store)], cluster[2]
+    (tmp_path / "Dockerfile").write_text(f"{start}\nRUN touch /built\nCMD echo $V $(cat /v)\n")
+    for node, word in ((builder, "old"), (other, "new")):
+        dockerfile = f"FROM busybox\nENV V={word}\nRUN echo {word} >/v\n".encode()
+        node.docker("build", "--tag=moved:stable", "-", input=dockerfile, env={"DOCKER_BUILDKIT": "0"})
+        wait_until(lambda: layers_through(builder, "moved:stable") == layers(node, "moved:stable"))
+        builder.docker("build", "--tag=on-moved", option, tmp_path, env={"DOCKER_BUILDKIT": "1"})
+        assert run_printing(builder, builder, "on-moved") == f"{word} {word}"
