@@ -42,7 +42,7 @@ def check_is_complete(node, image, word):
 
 @pytest.mark.parametrize("base", ["scratch", "busybox"], ids=["whole", "layers"])
 def test_a_full_disk_is_named(cluster, tmp_path, base):
-    target, source, _ = cluster
+    target, source, third = cluster
     (tmp_path / "random").write_bytes(os.urandom(BASE_BYTES))
     (tmp_path / "Dockerfile").write_text(f"FROM {base}\nCOPY random /\n")
     source.docker("build", "--tag=large:1", tmp_path, env={"DOCKER_BUILDKIT": "0"})
@@ -55,6 +55,14 @@ def test_a_full_disk_is_named(cluster, tmp_path, base):
         subprocess.run([*target.front, "umount", directory], check=True)
     assert refused.returncode != 0 and "no space left on device" in refused.stderr.decode()
     assert not any(each.get("image") == "large:1" and "whole image" in str(each) for each in target.log_records())
+
+    # The failed transfer must not make a user's load of that image count as a copy.
+    archive, old = source.cli("save", "large:1").stdout, layers(source, "large:1")
+    build(source, "large:1", "new")
+    assert run_printing(source, third, "large:1") == "new"
+    target.docker("load", input=archive)
+    wait_until(lambda: layers_through(source, "large:1") == old)
+    target.docker("rmi", "large:1")
 
 
 @pytest.mark.parametrize("store", STORES)

@@ -16,6 +16,7 @@ namespace orchestrator {
 namespace {
 
 constexpr base::milliseconds transferTimeout(3600 * 1000);
+constexpr base::milliseconds fetchedIsListedWithin(60'000);
 constexpr size_t maxFetched = 1'000;
 
 }  // namespace
@@ -39,7 +40,7 @@ ImageTransfer::ImageTransfer(base::Loop& loop, docker::Engine& engine, const clu
 
 bool ImageTransfer::takeFetched(const std::string& name, const std::string& image) {
   auto fetched = fetched_.find(name);
-  if (fetched == fetched_.end()) return false;
+  if (fetched == fetched_.end() || loop_.now() >= fetched->second.until) return false;
   // A load that lacked layers is repeated with the whole image, and must not outdate good copies.
   const cluster::Record* record =
       records_.find(nodes_.self(), std::string(catalog::imageKind.prefix) + image);
@@ -51,7 +52,7 @@ bool ImageTransfer::takeFetched(const std::string& name, const std::string& imag
   if (facts && facts->platform == docker::incompleteImagePlatform &&
       std::ranges::any_of(running_, isOfName))
     return true;
-  if (!locator_.isSameImage(fetched->second, image)) return false;
+  if (!locator_.isSameImage(fetched->second.id, image)) return false;
   fetched_.erase(fetched);
   return true;
 }
@@ -83,7 +84,7 @@ base::Task<> ImageTransfer::run(std::string image, cluster::Node from,
   co_await catchUpWith_(from);
   if (std::string meant = locator_.meaning(image); !meant.empty()) {
     if (fetched_.size() >= maxFetched) fetched_.clear();
-    fetched_[docker::listedImageName(image)] = std::move(meant);
+    fetched_[docker::listedImageName(image)] = {std::move(meant)};
   }
   base::Scope reporting(base::tellFaults(log_, "image transfers"));
   reporting.spawn(publishProgress(image, from.name, *transfer));
@@ -99,6 +100,11 @@ base::Task<> ImageTransfer::run(std::string image, cluster::Node from,
     transfer->fault = "image " + image + " from node " + from.name + ": " + failed.what();
     log_.warn("failed to fetch image", {{"image", image}, {"reason", transfer->fault}});
   }
+  // A failed load may have left an image too.
+  const bool hasFailed = !transfer->fault.empty();
+  if (hasFailed) co_await publishImages_();
+  if (const auto own = fetched_.find(docker::listedImageName(image)); own != fetched_.end())
+    own->second.until = loop_.now() + (hasFailed ? base::milliseconds(0) : fetchedIsListedWithin);
   reporting.cancelAll();
   records_.erase(transferRecordOf(image));
   transfer->done = true;

@@ -74,8 +74,11 @@ class ImageTransfer : public catalog::FetchedImages {
   std::function<base::Task<>(cluster::Node)> catchUpWith_;
   Listener listener_ = [](const std::string&, bool) {};
   std::map<std::string, std::shared_ptr<Transfer>> running_;
-  std::map<std::string, std::string>
-      fetched_;  // by name, the id of an image, until it is asked for
+  struct Fetched {
+    std::string id;
+    base::Time until = base::Time::max();  // after that, the image counts as a user's
+  };
+  std::map<std::string, Fetched> fetched_;  // by name, until it is asked for
   base::Scope tasks_;
 };
 
