@@ -40,7 +40,7 @@ class Api {
   bool isClustered() const { return nodes_.clustered(); }
   // For a build that reaches the engine over HTTP/2; see BuildCalls::imageFetcher().
   base::Transfer::Inspect buildImageFetcher() const {
-    return std::get<BuildCalls&>(handlers_.all).imageFetcher("");
+    return std::get<BuildCalls&>(handlers_.all).imageFetcher("", false);
   }
   base::Transfer::Inspect buildRecorder(const catalog::Principal& client) const {
     return std::get<BuildCalls&>(handlers_.all).solveRecorder(client);

@@ -45,7 +45,7 @@ base::Task<> BuildCalls::build(Exchange& exchange, RouteMatch match) {
 
 base::Task<> BuildCalls::buildHere(Exchange& exchange, RouteMatch match) {
   RelayOptions options;
-  options.inspectUpload = imageFetcher(match.query);
+  options.inspectUpload = imageFetcher(match.query, match.route().pattern == "/build");
   options.inspectResponse = resultRecorder(exchange.principal, match);
   return parts_.local.passWith(exchange, match, std::move(options));
 }
@@ -79,7 +79,7 @@ base::Task<> BuildCalls::record(std::vector<BuiltImage> images) {
   }
 }
 
-base::Transfer::Inspect BuildCalls::imageFetcher(std::string_view query) {
+base::Transfer::Inspect BuildCalls::imageFetcher(std::string_view query, bool canRespond) {
   const rapidjson::Document given = base::parseJson(docker::parseQuery(query).value("buildargs"));
   docker::DockerfileScanner::Arguments arguments;
   if (given.IsObject()) {
@@ -92,7 +92,7 @@ base::Transfer::Inspect BuildCalls::imageFetcher(std::string_view query) {
   if (!seen) seenArguments_ = seen = std::make_shared<docker::DockerfileScanner::SeenArguments>();
   // Shared by the copies of the returned function.
   auto scan = std::make_shared<Scan>(
-      Scan{docker::DockerfileScanner(std::move(arguments), std::move(seen))});
+      Scan{docker::DockerfileScanner(std::move(arguments), std::move(seen)), canRespond});
   return [this, scan](std::string_view bytes) { return fetchNamedImages(scan, bytes); };
 }
 
@@ -105,13 +105,20 @@ base::Task<> BuildCalls::fetchNamedImages(std::shared_ptr<Scan> scan, std::strin
       scan->unknownNames++;
     }
     scan->fetched.insert(image);
+    std::string fault;
     try {
       co_await fetch(image);
+      continue;
     } catch (const std::exception& failed) {
-      // The engine now pulls the image, or fails the build and names it.
-      parts_.log.warn("failed to fetch an image for a build",
-                      {{"image", image}, {"reason", failed.what()}});
+      fault = failed.what();
     }
+    // Without a copy, the engine pulls the image, or fails the build and names it.
+    const bool isOutdated = co_await parts_.locator.isStaleHere(image);
+    parts_.log.warn(isOutdated ? "build refused, because this node's copy of an image is outdated"
+                               : "failed to fetch an image for a build",
+                    {{"image", image}, {"reason", fault}});
+    if (isOutdated && scan->canRespond) throw base::HttpError(503, fault);
+    if (isOutdated) throw base::StreamError(fault);
   }
 }
 

@@ -40,13 +40,16 @@ class BuildCalls {
   base::Task<> buildHere(Exchange& exchange, RouteMatch match);
 
   // Returns the function that reads along with one stream. `query` is that of POST /build, if any.
-  base::Transfer::Inspect imageFetcher(std::string_view query);
+  // If the build would use an outdated image, the function throws base::HttpError, or
+  // base::StreamError for one of BuildKit's streams, on which droverd cannot respond.
+  base::Transfer::Inspect imageFetcher(std::string_view query, bool canRespond);
   // Returns the function that records what an admin builds over gRPC. It is empty for others.
   base::Transfer::Inspect solveRecorder(const catalog::Principal& client);
 
  private:
   struct Scan {
     docker::DockerfileScanner scanner;
+    bool canRespond = false;
     std::set<std::string> fetched = {};
     int unknownNames = 0;
   };

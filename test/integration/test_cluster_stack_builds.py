@@ -5,8 +5,9 @@ import signal
 
 import pytest
 from harness import plugin
-from harness.cluster import clustered
+from harness.cluster import await_agreement, clustered
 from harness.engine import wait_until
+from harness.images import build, image_id
 from harness.stacks import (QUICK, await_revision, buildx_option, compose_option, deploy, git_server, remove_all,
                             run_in, stack, write)
 from test_cluster_rollouts import push
@@ -297,3 +298,27 @@ def test_a_revision_from_a_directory_stores_no_build_secret(one, tmp_path):
     assert SECRET not in one.api.get("/drover/stacks/shop/files").body.decode()
     (tmp_path / "elsewhere").mkdir()
     deploy(one, "shop", "--set=OTHER=1", cwd=tmp_path / "elsewhere")
+
+
+def test_no_build_starts_from_an_outdated_base_while_the_current_one_is_away(cluster, git, build_on, tmp_path):
+    one, two, _ = cluster
+    files = project(1) | {"app/Dockerfile": "FROM moved:1\nCOPY version /\n"}
+    git.commit("outdated", files)
+    write(tmp_path, files)
+    build_on(one)
+    build(one, "moved:1", "old")
+    current = build(two, "moved:1", "new")
+    wait_until(lambda: image_id(one.api, "moved:1") == current)
+    two.stop()
+    try:
+        wait_until(lambda: "Down" in one.docker("node", "ls"), 60)
+        assert two.name in deploy(one, "shop", *from_git(git, "outdated"), status=1)[1]
+        assert "the build has failed" in deploy(one, "shop", cwd=tmp_path, status=1)[1]
+        assert "build refused" in one.log()
+        classic = one.cli("build", tmp_path / "app", env={"DOCKER_BUILDKIT": "0"})
+        assert classic.returncode == 1 and two.name in classic.stderr.decode()
+    finally:
+        two.start()
+        await_agreement(cluster, 60)
+    deploy(one, "shop", cwd=tmp_path)
+    assert run_in(one, "shop_app", "cat /v") == "new"

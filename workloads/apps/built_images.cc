@@ -191,6 +191,10 @@ base::Task<> BuiltImages::fetch(std::string image) {
   const catalog::Locator::Holders holders = co_await holdersOf(image);
   const std::optional<cluster::Node> self = c.locator.node(c.nodes.self());
   if (!self || holders.platforms.contains(self->id)) co_return;
+  // The engine would use its outdated copy.
+  if (!holders.fault.empty() &&
+      c.locator.isStale(self->id, image, c.objects.tags().imageOn(self->id, image)))
+    throw base::ApiError(503, holders.fault);
   const std::optional<cluster::Node> source =
       orchestrator::chooseImageSource(holders, c.nodes.nodeViews(), self->id, "");
   if (source) co_await orchestrator_.images.send(std::move(image), *source, *self);
