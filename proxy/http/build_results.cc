@@ -5,10 +5,10 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/http2_frame.h"
 #include "base/json.h"
 #include "docker/query.h"
 #include "labels/text.h"
-#include "proxy/http/http2_frame.h"
 
 namespace proxy {
 namespace {
@@ -109,8 +109,9 @@ std::vector<BuiltImage> SolveScanner::scan(std::string_view bytes) {
     return frame_.size() >= size;
   };
   std::vector<BuiltImage> found;
-  while (fillTo(frameHeaderSize) &&
-         fillTo(frameHeaderSize + readBigEndian(std::string_view(frame_).substr(0, 3)))) {
+  while (
+      fillTo(base::frameHeaderSize) &&
+      fillTo(base::frameHeaderSize + base::readBigEndian(std::string_view(frame_).substr(0, 3)))) {
     if (std::optional<BuiltImage> image = takeFrame()) found.push_back(std::move(*image));
     frame_.clear();
   }
@@ -120,7 +121,7 @@ std::vector<BuiltImage> SolveScanner::scan(std::string_view bytes) {
 // gRPC for Go does not pad its frames.
 std::optional<BuiltImage> SolveScanner::takeFrame() {
   const std::string_view frame = frame_;
-  const uint32_t stream = readBigEndian(frame.substr(5, 4));
+  const uint32_t stream = base::readBigEndian(frame.substr(5, 4));
   if (frame[3] != NGHTTP2_DATA) {
     if (frame[3] == NGHTTP2_HEADERS || frame[3] == NGHTTP2_RST_STREAM) messages_.erase(stream);
     return std::nullopt;
@@ -129,9 +130,9 @@ std::optional<BuiltImage> SolveScanner::takeFrame() {
     messages_.erase(messages_.begin());
   std::optional<std::string>& message = messages_.try_emplace(stream, "").first->second;
   if (!message) return std::nullopt;
-  message->append(frame.substr(frameHeaderSize));
+  message->append(frame.substr(base::frameHeaderSize));
   if (message->size() < grpcHeaderSize) return std::nullopt;
-  const size_t length = readBigEndian(std::string_view(*message).substr(1, 4));
+  const size_t length = base::readBigEndian(std::string_view(*message).substr(1, 4));
   std::optional<BuiltImage> image;
   if (length <= maxSolveResponse) {
     if (message->size() < grpcHeaderSize + length) return std::nullopt;

@@ -6,22 +6,12 @@
 #include <new>
 #include <optional>
 
-#include "proxy/http/http2_frame.h"
+#include "base/http2_frame.h"
 
 namespace proxy {
 namespace {
 
 constexpr size_t prioritySize = 5, maxHeaderBlock = size_t{256} * 1024;
-
-std::string bigEndian32(uint32_t number) {
-  return {static_cast<char>(number >> 24U), static_cast<char>(number >> 16U),
-          static_cast<char>(number >> 8U), static_cast<char>(number)};
-}
-
-std::string http2Frame(nghttp2_frame_type type, uint32_t stream, const std::string& payload) {
-  return bigEndian32(static_cast<uint32_t>(payload.size())).substr(1) + static_cast<char>(type) +
-         '\0' + bigEndian32(stream) + payload;
-}
 
 }  // namespace
 
@@ -43,13 +33,13 @@ bool GrpcGuard::admit(std::string_view bytes) {
     const size_t skipped = std::min(toSkip_, bytes.size());
     bytes.remove_prefix(skipped);
     toSkip_ -= skipped;
-    if (!fillTo(frameHeaderSize)) break;
-    const size_t length = readBigEndian(std::string_view(frame_).substr(0, 3));
+    if (!fillTo(base::frameHeaderSize)) break;
+    const size_t length = base::readBigEndian(std::string_view(frame_).substr(0, 3));
     if (frame_[3] != NGHTTP2_HEADERS && frame_[3] != NGHTTP2_CONTINUATION) {
       toSkip_ = length;
     } else if (block_.size() + length > maxHeaderBlock) {
       hasRefused_ = true;
-    } else if (fillTo(frameHeaderSize + length)) {
+    } else if (fillTo(base::frameHeaderSize + length)) {
       hasRefused_ = !takeHeaderFrame();
     } else {
       break;
@@ -61,11 +51,11 @@ bool GrpcGuard::admit(std::string_view bytes) {
 
 bool GrpcGuard::takeHeaderFrame() {
   const auto flags = static_cast<unsigned char>(frame_[4]);
-  std::string_view fragment = std::string_view(frame_).substr(frameHeaderSize);
+  std::string_view fragment = std::string_view(frame_).substr(base::frameHeaderSize);
   if (frame_[3] == NGHTTP2_HEADERS) {
-    stream_ = readBigEndian(std::string_view(frame_).substr(5, 4)) & 0x7fffffffU;
+    stream_ = base::readBigEndian(std::string_view(frame_).substr(5, 4)) & 0x7fffffffU;
     const bool isPadded = (flags & NGHTTP2_FLAG_PADDED) != 0;
-    const size_t padding = isPadded ? readBigEndian(fragment.substr(0, 1)) : 0;
+    const size_t padding = isPadded ? base::readBigEndian(fragment.substr(0, 1)) : 0;
     const size_t prefix =
         (isPadded ? 1 : 0) + ((flags & NGHTTP2_FLAG_PRIORITY) != 0 ? prioritySize : 0);
     if (prefix + padding > fragment.size()) return false;
@@ -104,12 +94,13 @@ bool GrpcGuard::isGrpcBlock() {
 }
 
 std::string GrpcGuard::refusal() const {
-  const std::string error = bigEndian32(NGHTTP2_HTTP_1_1_REQUIRED);
+  const std::string error = base::bigEndian32(NGHTTP2_HTTP_1_1_REQUIRED);
   // A server's first frame must be SETTINGS, and the engine may not have sent its own yet.
-  return http2Frame(NGHTTP2_SETTINGS, 0, "") + http2Frame(NGHTTP2_RST_STREAM, stream_, error) +
-         http2Frame(NGHTTP2_GOAWAY, 0,
-                    bigEndian32(lastAdmitted_) + error +
-                        "a drover cluster serves the Engine API over HTTP/1.1");
+  return base::http2Frame(NGHTTP2_SETTINGS, 0, "") +
+         base::http2Frame(NGHTTP2_RST_STREAM, stream_, error) +
+         base::http2Frame(NGHTTP2_GOAWAY, 0,
+                          base::bigEndian32(lastAdmitted_) + error +
+                              "a drover cluster serves the Engine API over HTTP/1.1");
 }
 
 }  // namespace proxy
