@@ -79,7 +79,7 @@ size_t closingBrace(std::string_view text) {
 }  // namespace
 
 std::vector<std::string> DockerfileScanner::scan(std::string_view bytes) {
-  constexpr std::string_view imageScheme = "docker-image://", endOfStepNumber = "] ";
+  constexpr std::string_view imageScheme = "docker-image://";
   const bool isCut = window_.size() == longestInstruction;
   window_.append(bytes);
   std::vector<std::string> images;
@@ -89,21 +89,30 @@ std::vector<std::string> DockerfileScanner::scan(std::string_view bytes) {
   afterEach(window_, "build-arg:", [&](std::string_view rest) {
     const auto [name, value] = solveOption(rest);
     remember(name, value);
-    add(value);
+    if (!value.empty() && arguments_.size() < mostArguments) arguments_.emplace_back(value);
   });
   afterEach(window_, "context:", [&](std::string_view rest) {
     const std::string_view value = solveOption(rest).second;
     if (value.starts_with(imageScheme)) add(value.substr(imageScheme.size()));
   });
-  for (std::string_view keyword : {"ARG ", "arg "})
-    afterEach(window_, keyword, [&](std::string_view rest) { readDefaults(rest); });
+  // An instruction does not follow a word of its line. That excludes comments, and the titles of
+  // steps that a client sends back, such as "[1/2] FROM base". The engine has read that image's
+  // configuration by then, and would combine it with the layers of a fetched one.
+  const auto isInstruction = [&](std::string_view keyword, std::string_view rest) {
+    const std::string_view before(window_.data(), rest.data() - keyword.size());
+    const size_t last = before.find_last_not_of(" \t");
+    if (last == std::string_view::npos) return !isCut;
+    return last + 1 == before.size() || !std::isgraph(static_cast<unsigned char>(before[last]));
+  };
+  for (std::string_view keyword : {"ARG", "Arg", "arg"}) {
+    afterEach(window_, keyword, [&](std::string_view rest) {
+      if ((rest.starts_with(' ') || rest.starts_with('\t')) && isInstruction(keyword, rest))
+        readDefaults(rest);
+    });
+  }
   for (std::string_view keyword : {"FROM", "From", "from"}) {
     afterEach(window_, keyword, [&](std::string_view rest) {
-      // A client sends the titles of steps back, such as "[1/2] FROM base". The engine has read
-      // that image's configuration by then, and would combine it with the layers of a fetched one.
-      const std::string_view before(window_.data(), rest.data() - keyword.size());
-      if (before.ends_with(endOfStepNumber) || (isCut && before.size() < endOfStepNumber.size()))
-        return;
+      if (!isInstruction(keyword, rest)) return;
       for (const std::string& each : expand(imageAfterFrom(rest))) add(each);
     });
   }
@@ -117,8 +126,11 @@ void DockerfileScanner::readDefaults(std::string_view rest) {
        !definition.empty() && !rest.empty() && defaults_.size() < mostArguments;
        definition = takeOperand(rest)) {
     const size_t equals = definition.find('=');
-    if (equals != std::string_view::npos)
-      defaults_.emplace(definition.substr(0, equals), expand(definition.substr(equals + 1)));
+    if (equals == std::string_view::npos) continue;
+    // Which of several definitions counts depends on their stages, and on their files.
+    const Values values = expand(definition.substr(equals + 1));
+    for (const std::string& each : values)
+      addValue(defaults_[std::string(definition.substr(0, equals))], each);
   }
 }
 

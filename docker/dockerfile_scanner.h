@@ -32,9 +32,12 @@ class DockerfileScanner {
       : given_(std::move(buildArgs)), seen_(std::move(seen)) {}
 
   // Takes the next bytes. Returns the operands of FROM, --from= and from=, for each value that
-  // their variables may have. It also returns the images of BuildKit's named contexts, and the
-  // values of its build arguments. A name may be returned more than once.
+  // their variables may have. It also returns the images of BuildKit's named contexts. A name
+  // may be returned more than once.
   std::vector<std::string> scan(std::string_view bytes);
+  // Returns the values of BuildKit's build arguments that were scanned since the last call. They
+  // may name images, and they may be secret.
+  Values takeArguments() { return std::exchange(arguments_, {}); }
 
  private:
   void readDefaults(std::string_view rest);
@@ -46,6 +49,7 @@ class DockerfileScanner {
   Arguments given_;
   std::map<std::string, Values, std::less<>> defaults_;
   std::shared_ptr<SeenArguments> seen_;
+  Values arguments_;
   std::string window_;  // the end of the previous bytes, in which an instruction may have begun
 };
 

@@ -97,7 +97,11 @@ base::Transfer::Inspect BuildCalls::imageFetcher(std::string_view query, bool ca
 }
 
 base::Task<> BuildCalls::fetchNamedImages(std::shared_ptr<Scan> scan, std::string_view bytes) {
-  const std::vector<std::string> images = scan->scanner.scan(bytes);
+  std::vector<std::string> images = scan->scanner.scan(bytes);
+  // Other nodes must not be asked for a value that may be a secret.
+  for (std::string& each : scan->scanner.takeArguments()) {
+    if (parts_.locator.isTag(each)) images.push_back(std::move(each));
+  }
   for (const std::string& image : images) {
     if (scan->fetched.contains(image)) continue;
     if (!parts_.locator.isTag(image)) {

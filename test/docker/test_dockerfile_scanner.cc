@@ -45,7 +45,11 @@ Test(dockerfile_scanner, instructions_name_images) {
       {"context:base\x12\x16"
        "docker-image://base:14:more",
        {"base:14"}},
+      {"# ARG V=14\nARG\tV=15\nFROM base:$V\n", {"base:15"}},
+      {"ARG V=16\nARG V=17\nFROM base:$V\n", {"base:16", "base:17"}},
+      {"RUN true\n  FROM base:18\n# FROM base:19\n", {"base:18"}},
       {"from redis import Redis\n", {}},
+      {"import { createClient } from 'redis'\n", {}},
       {"FROM\nFROM $UNSET\n", {}},
   };
   for (const auto& [text, expected] : cases) cr_expect(scanned(text) == expected, "%s", text);
@@ -58,7 +62,8 @@ Test(dockerfile_scanner, a_build_argument_overrides_its_default) {
 Test(dockerfile_scanner, the_arguments_of_another_connection_count) {
   const auto seen = std::make_shared<docker::DockerfileScanner::SeenArguments>();
   docker::DockerfileScanner solve({}, seen), session({}, seen);
-  solve.scan("build-arg:TAG\x12\x02v2 build-arg:TAG\x12\x02v3");
+  cr_expect(solve.scan("build-arg:TAG\x12\x02v2 build-arg:TAG\x12\x02v3").empty());
+  cr_expect(solve.takeArguments() == (std::vector<std::string>{"v2", "v3"}));
   const std::vector<std::string> names = session.scan("ARG TAG=v1\nARG B=base:$TAG\nFROM $B\n");
   const ImageNames expected{"base:v1", "base:v2", "base:v3"};
   cr_expect(ImageNames(names.begin(), names.end()) == expected);

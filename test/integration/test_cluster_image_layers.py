@@ -158,8 +158,9 @@ def test_a_revert_through_a_node_with_the_earlier_image_takes_effect(cluster, st
 @pytest.mark.current_docker
 @pytest.mark.parametrize("store", STORES[:2])
 @pytest.mark.parametrize("start, option", [("ARG TAG=dev\nFROM moved:${TAG}", "--build-arg=TAG=stable"),
-                                           ("FROM base", "--build-context=base=docker-image://moved:stable")],
-                         ids=["argument", "context"])
+                                           ("FROM base", "--build-context=base=docker-image://moved:stable"),
+                                           ("# ARG TAG=dev\nARG TAG=stable\nFROM moved:$TAG", "--quiet")],
+                         ids=["argument", "context", "comment"])
 def test_a_build_starts_from_the_base_that_another_node_has_rebuilt(cluster, store, start, option, tmp_path):
     builder, other = cluster[STORES.index(store)], cluster[2]
     (tmp_path / "Dockerfile").write_text(f"{start}\nRUN touch /built\nCMD echo $V $(cat /v)\n")
