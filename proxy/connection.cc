@@ -455,18 +455,18 @@ base::Task<> Connection::tunnelHttp2() {
   GrpcGuard guard;
   try {
     std::unique_ptr<base::HttpConnection> upstream = co_await engine_.connect(true);
+    RelayOptions build = api_.grpcOptions(client_);
     base::Transfer::Inspect inspect;
     if (api_.isClustered()) {
-      inspect = [&guard, &upstream, next = api_.buildImageFetcher()](std::string_view bytes) {
+      inspect = [&guard, &upstream, next = std::move(build.inspectUpload)](std::string_view bytes) {
         return inspectGrpc(guard, *upstream->stream, next, bytes);
       };
       co_await inspect(client_.rest);
     }
     co_await upstream->stream->write(client_.rest);
     client_.status = 101;
-    base::Transfer::Inspect recorder = api_.buildRecorder(client_.principal);
     co_await base::tunnel(*client_.stream, *upstream->stream, std::move(inspect),
-                          std::move(recorder));
+                          std::move(build.inspectResponse));
   } catch (const base::Unreachable& down) {
     record.error = down.what();
   } catch (const base::StreamError&) {

@@ -117,6 +117,8 @@ class Locator {
   std::string imageObjectOn(const cluster::NodeId& node, const std::string& object) const;
   // Whether our engine has another image under this name than the one that it means.
   base::Task<bool> isStaleHere(std::string image);
+  // For a tag whose image no node that responds has: names the node that has it, if there is one.
+  std::optional<std::string> faultOfMeaning(const std::string& name) const;
 
  private:
   // What the engines of these nodes say of it. One that has another image under a tag than the tag
@@ -129,7 +131,6 @@ class Locator {
                              bool includesCopies = false);
   TagIndex::Counts nodesUp() const;
   bool hasContainerOf(const cluster::NodeId& node, std::string_view imageId) const;
-  std::optional<std::string> faultOfMeaning(const std::string& name) const;
   base::Task<Located> ask(Kind kind, std::string object);
   std::set<cluster::NodeId> recorded(Kind kind, const std::string& object) const;
 

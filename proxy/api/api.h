@@ -38,12 +38,9 @@ class Api {
   base::Task<> serve(Exchange& exchange, Passage passage);
 
   bool isClustered() const { return nodes_.clustered(); }
-  // For a build that reaches the engine over HTTP/2; see BuildCalls::imageFetcher().
-  base::Transfer::Inspect buildImageFetcher() const {
-    return std::get<BuildCalls&>(handlers_.all).imageFetcher("", false);
-  }
-  base::Transfer::Inspect buildRecorder(const catalog::Principal& client) const {
-    return std::get<BuildCalls&>(handlers_.all).solveRecorder(client);
+  // For a build that reaches the engine over HTTP/2; see BuildCalls::grpcOptions().
+  RelayOptions grpcOptions(Exchange& exchange) const {
+    return std::get<BuildCalls&>(handlers_.all).grpcOptions(exchange);
   }
 
   // Answers with Docker's error body. `close`: and ends the connection.

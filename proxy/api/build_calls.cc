@@ -1,8 +1,5 @@
 #include "proxy/api/build_calls.h"
 
-#include <exception>
-#include <optional>
-#include <stdexcept>
 #include <utility>
 #include <vector>
 
@@ -11,7 +8,6 @@
 #include "docker/image_reference.h"
 #include "docker/query.h"
 #include "docker/version.h"
-#include "workloads/orchestrator/images/image_source.h"
 #include "workloads/scheduler/build_placement.h"
 
 namespace proxy {
@@ -25,6 +21,20 @@ constexpr int mostUnknownNames = 8;
 bool mayBeNewTag(const std::string& name) {
   return name.find_first_not_of("0123456789abcdef") != std::string::npos &&
          docker::parseImageReference(name).has_value();
+}
+
+base::Task<> inspectInTurn(const base::Transfer::Inspect& first,
+                           const base::Transfer::Inspect& second, std::string_view bytes) {
+  co_await first(bytes);
+  if (second) co_await second(bytes);
+}
+
+// `second` may be empty.
+base::Transfer::Inspect bothInspections(base::Transfer::Inspect first,
+                                        base::Transfer::Inspect second) {
+  return [first = std::move(first), second = std::move(second)](std::string_view bytes) {
+    return inspectInTurn(first, second, bytes);
+  };
 }
 
 }  // namespace
@@ -44,10 +54,24 @@ base::Task<> BuildCalls::build(Exchange& exchange, RouteMatch match) {
 }
 
 base::Task<> BuildCalls::buildHere(Exchange& exchange, RouteMatch match) {
+  if (match.route().pattern == "/grpc")
+    return parts_.local.passWith(exchange, match, grpcOptions(exchange));
+  // The classic builder does not report which images it resolves, so the scanner's names decide.
+  const bool refusesOutdated =
+      match.route().pattern == "/build" && !docker::parseQuery(match.query).flag("pull");
   RelayOptions options;
-  options.inspectUpload = imageFetcher(match.query, match.route().pattern == "/build");
+  options.inspectUpload = imageFetcher(match.query, refusesOutdated);
   options.inspectResponse = resultRecorder(exchange.principal, match);
   return parts_.local.passWith(exchange, match, std::move(options));
+}
+
+RelayOptions BuildCalls::grpcOptions(Exchange& exchange) {
+  orchestrator::BaseImages::Guard guard = parts_.baseImages.guard(*exchange.stream);
+  RelayOptions options;
+  options.inspectUpload = bothInspections(std::move(guard.request), imageFetcher("", false));
+  options.inspectResponse =
+      bothInspections(std::move(guard.response), solveRecorder(exchange.principal));
+  return options;
 }
 
 base::Transfer::Inspect BuildCalls::solveRecorder(const catalog::Principal& client) {
@@ -59,7 +83,6 @@ base::Transfer::Inspect BuildCalls::solveRecorder(const catalog::Principal& clie
 
 base::Transfer::Inspect BuildCalls::resultRecorder(const catalog::Principal& client,
                                                    RouteMatch match) {
-  if (match.route().pattern == "/grpc") return solveRecorder(client);
   if (match.route().pattern != "/build" || !parts_.adminImages.records(client)) return nullptr;
   return [this, scanner = std::make_shared<BuildProgressScanner>(match.query)](
              std::string_view bytes) { return record(scanner->scan(bytes)); };
@@ -79,7 +102,7 @@ base::Task<> BuildCalls::record(std::vector<BuiltImage> images) {
   }
 }
 
-base::Transfer::Inspect BuildCalls::imageFetcher(std::string_view query, bool canRespond) {
+base::Transfer::Inspect BuildCalls::imageFetcher(std::string_view query, bool refusesOutdated) {
   const rapidjson::Document given = base::parseJson(docker::parseQuery(query).value("buildargs"));
   docker::DockerfileScanner::Arguments arguments;
   if (given.IsObject()) {
@@ -92,7 +115,7 @@ base::Transfer::Inspect BuildCalls::imageFetcher(std::string_view query, bool ca
   if (!seen) seenArguments_ = seen = std::make_shared<docker::DockerfileScanner::SeenArguments>();
   // Shared by the copies of the returned function.
   auto scan = std::make_shared<Scan>(
-      Scan{docker::DockerfileScanner(std::move(arguments), std::move(seen)), canRespond});
+      Scan{docker::DockerfileScanner(std::move(arguments), std::move(seen)), refusesOutdated});
   return [this, scan](std::string_view bytes) { return fetchNamedImages(scan, bytes); };
 }
 
@@ -109,32 +132,9 @@ base::Task<> BuildCalls::fetchNamedImages(std::shared_ptr<Scan> scan, std::strin
       scan->unknownNames++;
     }
     scan->fetched.insert(image);
-    std::string fault;
-    try {
-      co_await fetch(image);
-      continue;
-    } catch (const std::exception& failed) {
-      fault = failed.what();
-    }
-    // Without a copy, the engine pulls the image, or fails the build and names it.
-    const bool isOutdated = co_await parts_.locator.isStaleHere(image);
-    parts_.log.warn(isOutdated ? "build refused, because this node's copy of an image is outdated"
-                               : "failed to fetch an image for a build",
-                    {{"image", image}, {"reason", fault}});
-    if (isOutdated && scan->canRespond) throw base::HttpError(503, fault);
-    if (isOutdated) throw base::StreamError(fault);
+    const std::string outdated = co_await parts_.baseImages.provide(image);
+    if (!outdated.empty() && scan->refusesOutdated) throw base::HttpError(503, outdated);
   }
-}
-
-base::Task<> BuildCalls::fetch(std::string image) {
-  catalog::Locator::Holders holders =
-      co_await parts_.locator.holders(catalog::Kind::image, base::encodeQueryValue(image));
-  if (!holders.fault.empty()) throw std::runtime_error(holders.fault);
-  std::optional<cluster::Node> self = parts_.locator.node(parts_.nodes.self());
-  if (!self || holders.platforms.contains(self->id)) co_return;
-  std::optional<cluster::Node> source =
-      orchestrator::chooseImageSource(holders, parts_.nodes.nodeViews(), self->id, "");
-  if (source) co_await parts_.transfer.send(std::move(image), std::move(*source), std::move(*self));
 }
 
 }  // namespace proxy

@@ -17,8 +17,9 @@
 #include "proxy/api/api_context.h"
 #include "proxy/api/object_calls.h"
 #include "proxy/http/build_results.h"
+#include "proxy/http/relay.h"
 #include "workloads/orchestrator/images/admin_images.h"
-#include "workloads/orchestrator/images/image_transfer.h"
+#include "workloads/orchestrator/images/base_images.h"
 #include "workloads/scheduler/scheduler.h"
 
 namespace proxy {
@@ -26,7 +27,7 @@ namespace proxy {
 class BuildCalls {
  public:
   struct Parts : ApiContext {
-    orchestrator::ImageTransfer& transfer;
+    orchestrator::BaseImages& baseImages;
     scheduler::Scheduler& scheduler;
     ObjectCalls& objects;
     orchestrator::AdminImages& adminImages;
@@ -39,22 +40,23 @@ class BuildCalls {
   // POST /build, /session and /grpc for this node's engine.
   base::Task<> buildHere(Exchange& exchange, RouteMatch match);
 
-  // Returns the function that reads along with one stream. `query` is that of POST /build, if any.
-  // If the build would use an outdated image, the function throws base::HttpError, or
-  // base::StreamError for one of BuildKit's streams, on which droverd cannot respond.
-  base::Transfer::Inspect imageFetcher(std::string_view query, bool canRespond);
-  // Returns the function that records what an admin builds over gRPC. It is empty for others.
-  base::Transfer::Inspect solveRecorder(const catalog::Principal& client);
+  // Returns the options whose functions read along with a gRPC connection to BuildKit. `exchange`
+  // must outlive them.
+  RelayOptions grpcOptions(Exchange& exchange);
 
  private:
   struct Scan {
     docker::DockerfileScanner scanner;
-    bool canRespond = false;
+    bool refusesOutdated = false;
     std::set<std::string> fetched = {};
     int unknownNames = 0;
   };
+  // Returns the function that reads along with one stream. `query` is that of POST /build, if any.
+  // With `refusesOutdated`, the function throws base::HttpError for an outdated image.
+  base::Transfer::Inspect imageFetcher(std::string_view query, bool refusesOutdated);
   base::Task<> fetchNamedImages(std::shared_ptr<Scan> scan, std::string_view bytes);
-  base::Task<> fetch(std::string image);
+  // These return the function that records what an admin builds. It is empty for other clients.
+  base::Transfer::Inspect solveRecorder(const catalog::Principal& client);
   base::Transfer::Inspect resultRecorder(const catalog::Principal& client, RouteMatch match);
   base::Task<> record(std::vector<BuiltImage> images);
 

@@ -1,12 +1,14 @@
 """Only the layers that a node lacks are sent to it, between every pair of image stores."""
 
+import contextlib
 import os
 import subprocess
+from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 
 from harness import toolchain
-from harness.cluster import Lab, clustered
+from harness.cluster import Lab, await_agreement, clustered
 from harness.engine import wait_until
 from harness.images import build, layers, run_printing
 
@@ -170,3 +172,17 @@ def test_a_build_starts_from_the_base_that_another_node_has_rebuilt(cluster, sto
         wait_until(lambda: layers_through(builder, "moved:stable") == layers(node, "moved:stable"))
         builder.docker("build", "--tag=on-moved", option, tmp_path, env={"DOCKER_BUILDKIT": "1"})
         assert run_printing(builder, builder, "on-moved") == f"{word} {word}"
+
+
+@pytest.mark.current_docker
+@pytest.mark.parametrize("store", STORES[:2])
+def test_an_outdated_base_that_droverd_did_not_foresee_fails_one_build(cluster, store, tmp_path):
+    builder, other = cluster[STORES.index(store)], cluster[2]
+    (tmp_path / "Dockerfile").write_text("FROM unforeseen:${TARGETOS}\nRUN touch /built\n")
+    build(builder, "unforeseen:linux", "old")
+    build(other, "unforeseen:linux", f"new-{store}")
+    wait_until(lambda: layers_through(builder, "unforeseen:linux") == layers(other, "unforeseen:linux"))
+    refused = builder.cli("build", "--tag=on-unforeseen", tmp_path, env={"DOCKER_BUILDKIT": "1"})
+    assert refused.returncode == 1 and b"start the build again" in refused.stderr
+    builder.docker("build", "--tag=on-unforeseen", tmp_path, env={"DOCKER_BUILDKIT": "1"})
+    assert run_printing(builder, builder, "on-unforeseen") == f"new-{store}"

@@ -2,12 +2,13 @@
 
 import os
 import signal
+import subprocess
 
 import pytest
 from harness import plugin
 from harness.cluster import await_agreement, clustered
 from harness.engine import wait_until
-from harness.images import build, image_id
+from harness.images import build, image_id, run_printing
 from harness.stacks import (QUICK, await_revision, buildx_option, compose_option, deploy, git_server, remove_all,
                             run_in, stack, write)
 from test_cluster_rollouts import push
@@ -313,8 +314,7 @@ def test_no_build_starts_from_an_outdated_base_while_the_current_one_is_away(clu
     try:
         wait_until(lambda: "Down" in one.docker("node", "ls"), 60)
         assert two.name in deploy(one, "shop", *from_git(git, "outdated"), status=1)[1]
-        assert "the build has failed" in deploy(one, "shop", cwd=tmp_path, status=1)[1]
-        assert "build refused" in one.log()
+        assert two.name in deploy(one, "shop", cwd=tmp_path, status=1)[1]
         classic = one.cli("build", tmp_path / "app", env={"DOCKER_BUILDKIT": "0"})
         assert classic.returncode == 1 and two.name in classic.stderr.decode()
     finally:
@@ -322,3 +322,31 @@ def test_no_build_starts_from_an_outdated_base_while_the_current_one_is_away(clu
         await_agreement(cluster, 60)
     deploy(one, "shop", cwd=tmp_path)
     assert run_in(one, "shop_app", "cat /v") == "new"
+
+
+def test_only_a_build_that_resolves_an_outdated_image_is_refused(cluster, git, build_on, tmp_path):
+    one, two, _ = cluster
+    name = f"{one.host.address}:5000/gone"
+    build_on(one)
+    for image in ("gone", name):
+        build(one, image, "old")
+        current = build(two, image, "new")
+        wait_until(lambda: image_id(one.api, image) == current)
+    two.direct.docker("push", name)
+    two.direct.docker("rmi", "gone", name)
+
+    def built(dockerfile, *options):
+        write(tmp_path, {"Dockerfile": dockerfile, "app.js": "import { all } from 'gone'\n"})
+        return one.cli("build", "--tag=result", *options, tmp_path, env={"DOCKER_BUILDKIT": "1"})
+
+    refused = built("FROM gone\n")
+    assert refused.returncode == 1 and b"pull, build or tag the image again" in refused.stderr
+    git.commit("gone", project(1) | {"app/Dockerfile": "FROM gone\n"})
+    assert "outdated image gone:latest" in deploy(one, "shop", *from_git(git, "gone"), status=1)[1]
+
+    stages = "FROM busybox AS gone\nCOPY . /app\nFROM gone\n"
+    assert built(stages).returncode == 0
+    git.commit("gone", {"app/Dockerfile": stages})
+    deploy(one, "shop", *from_git(git, "gone"))
+    assert built(f"FROM {name}\n", "--pull").returncode == 0
+    assert run_printing(one, one, "result") == "new"

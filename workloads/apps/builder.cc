@@ -63,11 +63,12 @@ bool isAlive(const cluster::Nodes& nodes, const NodeSession& process) {
 }
 
 Builder::Builder(catalog::Context& c, Git& git, BuiltImages& images,
-                 overlay::PreviewBuilds& previewBuilds, const StackSettings& settings,
-                 const std::string& stateDir)
+                 orchestrator::BaseImages& baseImages, overlay::PreviewBuilds& previewBuilds,
+                 const StackSettings& settings, const std::string& stateDir)
     : c_(c),
       git_(git),
       images_(images),
+      baseImages_(baseImages),
       previewBuilds_(previewBuilds),
       settings_(settings),
       logDirectory_(stateDir + "/builds"),
@@ -122,14 +123,15 @@ base::Task<BuiltImageMap> Builder::build(Run& run) {
   });
   GitCommit commit = co_await git_.fetch(job.remote, job.commit);
   co_await checkOut(c_.loop, commit, job.paths, checkout);
-  for (const std::string& each : job.baseImages) co_await images_.fetch(each);
+  for (const std::string& each : job.baseImages) co_await baseImages_.fetch(each);
   std::optional<base::ScopeGuard> confined;
   if (job.isPreview) {
     base::ScopeGuard guard = co_await previewBuilds_.confine();
     confined.emplace(std::move(guard));
   }
   BakeRun options{findBuildx(settings_.buildxProgram), root, settings_.buildTimeout};
-  const std::string metadata = co_await bake(c_.engine, job, std::move(options), run.output);
+  const std::string metadata =
+      co_await bake(c_.engine, baseImages_, job, std::move(options), run.output);
 
   const JsonEdit results(metadata);
   BuiltImageMap images;

@@ -27,8 +27,9 @@ class Builder {
   static constexpr const char* route = "/drover/v1/builds";
 
   // All must outlive it.
-  Builder(catalog::Context& c, Git& git, BuiltImages& images, overlay::PreviewBuilds& previewBuilds,
-          const StackSettings& settings, const std::string& stateDir);
+  Builder(catalog::Context& c, Git& git, BuiltImages& images, orchestrator::BaseImages& baseImages,
+          overlay::PreviewBuilds& previewBuilds, const StackSettings& settings,
+          const std::string& stateDir);
 
   // Returns when the build has been queued. Throws base::ApiError if this node cannot build.
   base::Task<> accept(BuildJob job);
@@ -49,6 +50,7 @@ class Builder {
   catalog::Context& c_;
   Git& git_;
   BuiltImages& images_;
+  orchestrator::BaseImages& baseImages_;
   overlay::PreviewBuilds& previewBuilds_;
   const StackSettings& settings_;
   const std::string logDirectory_;

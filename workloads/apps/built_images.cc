@@ -186,20 +186,6 @@ base::Task<bool> BuiltImages::copyToNodeWithRoom(std::string image) {
   co_return true;
 }
 
-base::Task<> BuiltImages::fetch(std::string image) {
-  const catalog::Context& c = site_.context;
-  const catalog::Locator::Holders holders = co_await holdersOf(image);
-  const std::optional<cluster::Node> self = c.locator.node(c.nodes.self());
-  if (!self || holders.platforms.contains(self->id)) co_return;
-  // The engine would use its outdated copy.
-  if (!holders.fault.empty() &&
-      c.locator.isStale(self->id, image, c.objects.tags().imageOn(self->id, image)))
-    throw base::ApiError(503, holders.fault);
-  const std::optional<cluster::Node> source =
-      orchestrator::chooseImageSource(holders, c.nodes.nodeViews(), self->id, "");
-  if (source) co_await orchestrator_.images.send(std::move(image), *source, *self);
-}
-
 base::Task<> BuiltImages::requireAll(StackSpecs specs) {
   for (const auto& each : specs.services) {
     const std::string image = plainText(JsonEdit(each.second)["TaskTemplate.ContainerSpec.Image"]);

@@ -38,8 +38,6 @@ class BuiltImages {
   // Makes one of two copies on disks that are not full. Returns false if they exist, or if the
   // nodes lack the space to make them.
   base::Task<bool> copyToNodeWithRoom(std::string image);
-  // Copies an image to this node if only other nodes have it.
-  base::Task<> fetch(std::string image);
   // Refuses specs with a built image that no node has.
   base::Task<> requireAll(StackSpecs specs);
 

@@ -11,6 +11,7 @@
 #include "workloads/orchestrator/failover/recovery.h"
 #include "workloads/orchestrator/global/global_containers.h"
 #include "workloads/orchestrator/images/admin_images.h"
+#include "workloads/orchestrator/images/base_images.h"
 #include "workloads/orchestrator/images/layer_exports.h"
 #include "workloads/orchestrator/move/draining.h"
 #include "workloads/orchestrator/move/rebalance_settings.h"
@@ -27,6 +28,7 @@ struct Module {
 
   CatchUp catchUp;
   ImageTransfer images;
+  BaseImages baseImages;
   LayerExports layerExports;
   NameClaims names;
   NameConflicts nameConflicts;

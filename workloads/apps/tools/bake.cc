@@ -43,10 +43,15 @@ std::string dockerConfigOf(const docker::RegistryAuths& auths) {
   return config.text();
 }
 
-base::Task<> relayToEngine(docker::Engine& engine, base::Fd accepted) {
+// Sets `refusal` if it ends the build because of an outdated image.
+base::Task<> relayToEngine(docker::Engine& engine, orchestrator::BaseImages& baseImages,
+                           base::Fd accepted, std::string& refusal) {
   base::Stream client(engine.loop(), std::move(accepted));
   const std::unique_ptr<base::HttpConnection> upstream = co_await engine.connect(true);
-  co_await base::tunnel(client, *upstream->stream);
+  orchestrator::BaseImages::Guard guard =
+      baseImages.guard(client, [&refusal](const std::string& reason) { refusal = reason; });
+  co_await base::tunnel(client, *upstream->stream, std::move(guard.request),
+                        std::move(guard.response));
 }
 
 // Returns false once nothing more can be read now.
@@ -102,8 +107,8 @@ std::string findBuildx(std::string configured) {
                        "docker-buildx, or set buildx_program");
 }
 
-base::Task<std::string> bake(docker::Engine& engine, const BuildJob& job, BakeRun run,
-                             BuildOutput& output) {
+base::Task<std::string> bake(docker::Engine& engine, orchestrator::BaseImages& baseImages,
+                             const BuildJob& job, BakeRun run, BuildOutput& output) {
   base::Loop& loop = engine.loop();
   const base::SandboxDirectory home("/dev/shm", builderUser);
   home.write("bake.json", job.bakeFile);
@@ -120,18 +125,22 @@ base::Task<std::string> bake(docker::Engine& engine, const BuildJob& job, BakeRu
   if (::geteuid() == 0) owner.group = builderUser;
   const base::Fd listener = base::listenUnix(home.path() + "/docker.sock", owner);
 
+  std::string refusal;
   // Buildx reports a connection that breaks.
   base::Scope tasks([](const std::exception_ptr&) {});
   tasks.spawn(followBuildOutput(loop, reader.get(), output));
   tasks.spawn(base::acceptAll(
       loop, listener.get(),
-      [&](base::Fd accepted) { tasks.spawn(relayToEngine(engine, std::move(accepted))); },
+      [&](base::Fd accepted) {
+        tasks.spawn(relayToEngine(engine, baseImages, std::move(accepted), refusal));
+      },
       [](const std::string&) {}));
   base::SandboxedCommand command = bakeCommand(home, job, run);
   command.output = writer.get();
   const base::CommandResult result = co_await base::runSandboxed(loop, home, std::move(command));
   while (readBuildOutput(loop, reader.get(), output)) continue;
 
+  if (!refusal.empty()) throw base::ApiError(503, refusal);
   if (result.status == base::timedOutStatus)
     throw base::ApiError(400, "it did not finish in " + base::shortDuration(run.timeout) +
                                   " (the setting build_timeout)");

@@ -10,6 +10,7 @@
 
 #include "docker/engine.h"
 #include "workloads/apps/model/build.h"
+#include "workloads/orchestrator/images/base_images.h"
 
 namespace apps {
 
@@ -25,7 +26,7 @@ struct BakeRun {
 };
 // Returns the JSON of --metadata-file. Cancelling the task cancels the build. Throws
 // base::ApiError. The references must outlive the task.
-base::Task<std::string> bake(docker::Engine& engine, const BuildJob& job, BakeRun run,
-                             BuildOutput& output);
+base::Task<std::string> bake(docker::Engine& engine, orchestrator::BaseImages& baseImages,
+                             const BuildJob& job, BakeRun run, BuildOutput& output);
 
 }  // namespace apps
