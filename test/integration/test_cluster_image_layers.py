@@ -186,3 +186,30 @@ def test_an_outdated_base_that_droverd_did_not_foresee_fails_one_build(cluster, 
     assert refused.returncode == 1 and b"start the build again" in refused.stderr
     builder.docker("build", "--tag=on-unforeseen", tmp_path, env={"DOCKER_BUILDKIT": "1"})
     assert run_printing(builder, builder, "on-unforeseen") == f"new-{store}"
+
+
+@contextlib.contextmanager
+def stalled_transfer(target):
+    """Drops the packets of connections that have brought a megabyte. Yields a function that tells whether it has."""
+    chain = "type filter hook input priority 0; ip protocol tcp ct bytes > 1000000 counter drop;"
+    target.host.run("nft", f"table ip stall {{ chain input {{ {chain} }}; }}")
+    try:
+        yield lambda: "packets 0 " not in target.host.run("nft", "list", "table", "ip", "stall")
+    finally:
+        target.host.run("nft", "delete", "table", "ip", "stall")
+
+
+@pytest.mark.parametrize("store", STORES[:2])
+@pytest.mark.parametrize("rebuilds", ["receiver", "sender"])
+def test_a_tag_that_is_rebuilt_during_its_transfer_keeps_the_new_image(cluster, store, rebuilds, tmp_path):
+    target, source = cluster[STORES.index(store)], cluster[2]
+    name, builder = f"overtaken:{store}-{rebuilds}", target if rebuilds == "receiver" else source
+    build_base(source, name, tmp_path)
+    with ThreadPoolExecutor() as pool:
+        with stalled_transfer(target) as has_stalled:
+            waiting = pool.submit(run_printing, target, target, name)
+            wait_until(has_stalled, 30)
+            build(builder, name, "rebuilt")
+            wait_until(lambda: all(layers_through(each, name) == layers(builder, name) for each in cluster))
+        assert waiting.result() == "rebuilt"
+    assert [run_printing(source, each, name) for each in cluster] == ["rebuilt"] * 3

@@ -7,9 +7,11 @@
 #include "base/json.h"
 #include "base/scope_guard.h"
 #include "base/transfer.h"
+#include "base/url.h"
 #include "cluster/catalog/image_record.h"
 #include "docker/image_content.h"
 #include "docker/image_reference.h"
+#include "workloads/orchestrator/images/image_source.h"
 #include "workloads/orchestrator/images/image_streams.h"
 
 namespace orchestrator {
@@ -18,11 +20,12 @@ namespace {
 constexpr base::milliseconds transferTimeout(3600 * 1000);
 constexpr base::milliseconds fetchedIsListedWithin(60'000);
 constexpr size_t maxFetched = 1'000;
+constexpr int mostFollowedMoves = 3;
 
 }  // namespace
 
 ImageTransfer::ImageTransfer(base::Loop& loop, docker::Engine& engine, const cluster::Nodes& nodes,
-                             const cluster::Causality& causality, const catalog::Locator& locator,
+                             const cluster::Causality& causality, catalog::Locator& locator,
                              const catalog::InspectedImages& ours, cluster::Records& records,
                              base::Log& log, std::function<base::Task<>()> publishImages,
                              std::function<base::Task<>(cluster::Node)> catchUpWith)
@@ -80,19 +83,14 @@ base::Task<> ImageTransfer::fetch(std::string request) {
 base::Task<> ImageTransfer::run(std::string image, cluster::Node from,
                                 std::shared_ptr<Transfer> transfer) {
   co_await loop_.nextTurn();
-  // Without the record of an image that was just built, our copy would count as a newer image.
-  co_await catchUpWith_(from);
-  if (std::string meant = locator_.meaning(image); !meant.empty()) {
-    if (fetched_.size() >= maxFetched) fetched_.clear();
-    fetched_[docker::listedImageName(image)] = {std::move(meant)};
-  }
   base::Scope reporting(base::tellFaults(log_, "image transfers"));
   reporting.spawn(publishProgress(image, from.name, *transfer));
   try {
-    co_await load(image, from, *transfer);
-    // The copy may have another ID here, which only its record reveals.
-    co_await publishImages_();
-    listener_(image, false);
+    co_await receive(image, from, *transfer);
+    for (int moves = 0; moves < mostFollowedMoves; moves++) {
+      const bool hasMoved = co_await followMovedTag(image, *transfer);
+      if (!hasMoved) break;
+    }
     log_.info("image fetched", {{"image", image},
                                 {"from", from.name},
                                 {"bytes", std::to_string(transfer->progress.bytes)}});
@@ -110,6 +108,44 @@ base::Task<> ImageTransfer::run(std::string image, cluster::Node from,
   transfer->done = true;
   running_.erase(image);
   transfer->ended.fire();
+}
+
+base::Task<> ImageTransfer::receive(std::string image, cluster::Node from, Transfer& transfer) {
+  // Without the record of an image that was just built, our copy would count as a newer image.
+  co_await catchUpWith_(from);
+  if (std::string meant = locator_.meaning(image); !meant.empty()) {
+    if (fetched_.size() >= maxFetched) fetched_.clear();
+    fetched_[docker::listedImageName(image)] = {std::move(meant)};
+  }
+  co_await load(image, std::move(from), transfer);
+  // The copy may have another ID here, which only its record reveals.
+  co_await publishImages_();
+  listener_(image, false);
+}
+
+base::Task<bool> ImageTransfer::followMovedTag(std::string image, Transfer& transfer) {
+  const bool isOutdated = co_await locator_.isStaleHere(image);
+  const std::optional<docker::ImageReference> name =
+      docker::parseImageReference(docker::listedImageName(image));
+  if (!isOutdated || !name) co_return false;
+  // The load has taken the tag from an image that this node has built or pulled meanwhile.
+  if (const std::string own = locator_.imageIdOn(nodes_.self(), locator_.meaning(image));
+      !own.empty()) {
+    base::HttpCall tag = catalog::changeCall(
+        "POST", "/images/" + own + "/tag?repo=" + base::encodeQueryValue(name->repository()) +
+                    "&tag=" + base::encodeQueryValue(name->tag));
+    const base::HttpReply tagged = co_await engine_.call(std::move(tag));
+    if (tagged.status == 201) {
+      co_await publishImages_();
+      co_return true;
+    }
+  }
+  const catalog::Locator::Holders holders =
+      co_await locator_.holders(catalog::Kind::image, base::encodeQueryValue(image));
+  const std::optional<cluster::Node> source =
+      chooseImageSource(holders, nodes_.nodeViews(), nodes_.self(), "");
+  if (source) co_await receive(std::move(image), *source, transfer);
+  co_return source.has_value();
 }
 
 base::Task<> ImageTransfer::publishProgress(std::string image, std::string source,

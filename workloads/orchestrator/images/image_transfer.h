@@ -25,14 +25,14 @@ class ImageTransfer : public catalog::FetchedImages {
  public:
   // All must outlive it. `publishImages` waits until our engine's current images are published.
   ImageTransfer(base::Loop& loop, docker::Engine& engine, const cluster::Nodes& nodes,
-                const cluster::Causality& causality, const catalog::Locator& locator,
+                const cluster::Causality& causality, catalog::Locator& locator,
                 const catalog::InspectedImages& ours, cluster::Records& records, base::Log& log,
                 std::function<base::Task<>()> publishImages,
                 std::function<base::Task<>(cluster::Node)> catchUpWith);
 
   // Fetches an image from another node into our engine; `request` is {"image": ..., "from": node
-  // id}. Those who ask for the same image meanwhile wait for the same transfer. Throws
-  // base::ApiError with the reason.
+  // id}. Those who ask for the same image meanwhile wait for the same transfer. If the tag
+  // moves meanwhile, its new image is fetched too. Throws base::ApiError with the reason.
   base::Task<> fetch(std::string request);
 
   // Has the image fetched by `to` from `from`. Throws as fetch() does.
@@ -58,6 +58,9 @@ class ImageTransfer : public catalog::FetchedImages {
     const base::Stream* source = nullptr;  // while the whole image is piped
   };
   base::Task<> run(std::string image, cluster::Node from, std::shared_ptr<Transfer> transfer);
+  base::Task<> receive(std::string image, cluster::Node from, Transfer& transfer);
+  // Returns false if the tag is current here, or if no node can send what it means.
+  base::Task<bool> followMovedTag(std::string image, Transfer& transfer);
   base::Task<> publishProgress(std::string image, std::string source, const Transfer& transfer);
   base::Task<> load(std::string image, cluster::Node from, Transfer& transfer);
   base::Task<> pipe(std::string image, cluster::Node from, Transfer& transfer);
@@ -66,7 +69,7 @@ class ImageTransfer : public catalog::FetchedImages {
   docker::Engine& engine_;
   const cluster::Nodes& nodes_;
   const cluster::Causality& causality_;
-  const catalog::Locator& locator_;
+  catalog::Locator& locator_;
   LayerFetch layers_;
   cluster::Records& records_;
   base::Log& log_;
