@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "base/fault.h"
+#include "base/wall_clock.h"
 #include "cluster/catalog/image_record.h"
 #include "cluster/catalog/network_record.h"
 #include "cluster/catalog/published.h"
@@ -225,7 +226,8 @@ base::Task<> ObjectPublisher::tellTags(Records images, std::function<bool()> goe
         ourTags_->at(name) == now.at(name))
       ourTags_->erase(name);
   }
-  Records records = tagsToTell(tags_, nodes_.self(), ourTags_, now, isFetched_);
+  Records records =
+      tagsToTell(tags_, nodes_.self(), ourTags_, now, isFetched_, base::unixTime<milliseconds>());
   ourTags_ = std::move(now);
   co_await publishAll(loop_, ours_, tagRecords, std::move(records), std::move(goesOn));
 }

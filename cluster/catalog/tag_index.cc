@@ -192,7 +192,8 @@ std::set<cluster::NodeId> TagIndex::holders(std::string_view name, std::string_v
 }
 
 Records tagsToTell(const TagIndex& index, const cluster::NodeId& self,
-                   const std::optional<Tags>& before, const Tags& now, const IsFetched& isFetched) {
+                   const std::optional<Tags>& before, const Tags& now, const IsFetched& isFetched,
+                   uint64_t unixMilliseconds) {
   Records records;
   for (const auto& [name, image] : now) {
     if (name.size() > maxRecordName) continue;
@@ -207,7 +208,7 @@ Records tagsToTell(const TagIndex& index, const cluster::NodeId& self,
     bool isKnown =
         told && (told->image == image || (!hadTold && index.copies().isSame(told->image, image)));
     if (moved && !isFetched(name, image) && !isKnown) {
-      uint64_t serial = told ? told->serial + 1 : 1;
+      const uint64_t serial = std::max(told ? told->serial + 1 : 1, unixMilliseconds);
       records[name] = tagRecord({image, serial, self, index.copies().contentOf(image)});
     } else if (told) {
       records[name] = tagRecord(*told);

@@ -10,8 +10,10 @@
 //
 // What was told last counts: the highest serial, and of equal ones the highest id of a node. A
 // serial is one more than the highest that its writer knew of (Lamport, "Time, Clocks, and the
-// Ordering of Events in a Distributed System", 1978). Every node that has such a name, be it for
-// the former image, repeats what was told, so that it outlives the node that told it.
+// Ordering of Events in a Distributed System", 1978), or the time in milliseconds if that is
+// higher, which orders the moves of nodes that did not know of each other. Every node that has such
+// a name, be it for the former image, repeats what was told, so that it outlives the node that told
+// it.
 //
 // Of a name that was never told about (no engine has moved it since its node is in the cluster) the
 // newest image that a node has under it counts.
@@ -114,6 +116,7 @@ using IsFetched = std::function<bool(const std::string& name, const std::string&
 // What our node is to tell of the tags that its engine has `now`, by name. `before`: those of the
 // last reading; nothing at the first one, of which nobody knows what moved before.
 Records tagsToTell(const TagIndex& index, const cluster::NodeId& self,
-                   const std::optional<Tags>& before, const Tags& now, const IsFetched& isFetched);
+                   const std::optional<Tags>& before, const Tags& now, const IsFetched& isFetched,
+                   uint64_t unixMilliseconds);
 
 }  // namespace catalog

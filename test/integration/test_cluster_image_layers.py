@@ -213,3 +213,24 @@ def test_a_tag_that_is_rebuilt_during_its_transfer_keeps_the_new_image(cluster, 
             wait_until(lambda: all(layers_through(each, name) == layers(builder, name) for each in cluster))
         assert waiting.result() == "rebuilt"
     assert [run_printing(source, each, name) for each in cluster] == ["rebuilt"] * 3
+
+
+def test_a_tag_that_moved_while_a_node_was_down_survives_a_restart_of_its_builder(cluster):
+    builder, other, absent = cluster
+    build(builder, "earlier:1", "new")
+    build(absent, "restarted:1", "old")
+    wait_until(lambda: builder.api.get("/images/restarted:1/json").status == 200)
+    absent.kill_hard()
+    try:
+        # The image is the older one, so its date cannot decide.
+        builder.direct.docker("tag", "earlier:1", "restarted:1")
+        wait_until(lambda: layers_through(other, "restarted:1") == layers(builder, "earlier:1"), 60)
+        saved = builder.state / "tags.json"
+        wait_until(lambda: saved.exists() and "restarted:1" in saved.read_text())
+        builder.kill_hard()
+        builder.start()
+    finally:
+        absent.start()
+        await_agreement(cluster, 60)
+    wait_until(lambda: layers_through(absent, "restarted:1") == layers(builder, "earlier:1"), 30)
+    assert [run_printing(other, each, "restarted:1") for each in cluster] == ["new"] * 3

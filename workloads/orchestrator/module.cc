@@ -39,6 +39,7 @@ Module::Module(catalog::Context& c, scheduler::Module& placement, volumes::Modul
           },
           [this](cluster::Node source) { return catchUp.with({std::move(source)}); }),
       baseImages(c, images),
+      savedTags(c, stateDir),
       layerExports(c.loop, c.engine, stateDir),
       names(c.loop, c.nodeClient, c.nodes, c.claims, c.locator, c.index, placement.scheduler,
             c.log),

@@ -13,6 +13,7 @@
 #include "workloads/orchestrator/images/admin_images.h"
 #include "workloads/orchestrator/images/base_images.h"
 #include "workloads/orchestrator/images/layer_exports.h"
+#include "workloads/orchestrator/images/saved_tags.h"
 #include "workloads/orchestrator/move/draining.h"
 #include "workloads/orchestrator/move/rebalance_settings.h"
 #include "workloads/orchestrator/move/rebalancing.h"
@@ -29,6 +30,7 @@ struct Module {
   CatchUp catchUp;
   ImageTransfer images;
   BaseImages baseImages;
+  SavedTags savedTags;
   LayerExports layerExports;
   NameClaims names;
   NameConflicts nameConflicts;

@@ -105,24 +105,27 @@ Test(tag_index, what_moved_since_the_last_reading_is_news_and_the_rest_is_repeat
   cluster::NodeId self = node('a');
   Tags now = {{"t:1", "sha256:b"}, {"u:1", "sha256:u"}};
   // Nobody knows what moved before the first reading.
-  cr_expect(tagsToTell(index, self, std::nullopt, now, none).empty());
+  cr_expect(tagsToTell(index, self, std::nullopt, now, none, 0).empty());
   Records first =
-      tagsToTell(index, self, Tags{{"t:1", "sha256:a"}, {"u:1", "sha256:u"}}, now, none);
+      tagsToTell(index, self, Tags{{"t:1", "sha256:a"}, {"u:1", "sha256:u"}}, now, none, 0);
   cr_expect_eq(first.size(), 1);
   cr_expect_eq(first["t:1"], tagTold("sha256:b", 1, 'a'));
   // Another node has told something newer: it is repeated, though ours is another image.
   index.put(node('b'), "t:1", means("sha256:c", 5, 'b'));
-  cr_expect_eq(tagsToTell(index, self, now, now, none)["t:1"], tagTold("sha256:c", 5, 'b'));
+  cr_expect_eq(tagsToTell(index, self, now, now, none, 0)["t:1"], tagTold("sha256:c", 5, 'b'));
   // Ours moved again.
   Tags later = {{"t:1", "sha256:d"}};
-  cr_expect_eq(tagsToTell(index, self, now, later, none)["t:1"], tagTold("sha256:d", 6, 'a'));
+  cr_expect_eq(tagsToTell(index, self, now, later, none, 0)["t:1"], tagTold("sha256:d", 6, 'a'));
+  // The time orders the moves of nodes that do not know of each other.
+  cr_expect_eq(tagsToTell(index, self, now, later, none, 900)["t:1"],
+               tagTold("sha256:d", 900, 'a'));
   // What came from another node is no news, be it what is meant or not.
   auto fetched = [](const std::string& name, const std::string&) { return name == "t:1"; };
-  cr_expect_eq(tagsToTell(index, self, now, later, fetched)["t:1"], tagTold("sha256:c", 5, 'b'));
-  cr_expect_eq(tagsToTell(index, self, now, Tags{{"t:1", "sha256:c"}}, none)["t:1"],
+  cr_expect_eq(tagsToTell(index, self, now, later, fetched, 0)["t:1"], tagTold("sha256:c", 5, 'b'));
+  cr_expect_eq(tagsToTell(index, self, now, Tags{{"t:1", "sha256:c"}}, none, 0)["t:1"],
                tagTold("sha256:c", 5, 'b'));
   // A name that is gone here is told of no more.
-  cr_expect(tagsToTell(index, self, now, Tags{}, none).empty());
+  cr_expect(tagsToTell(index, self, now, Tags{}, none, 0).empty());
 }
 
 Test(tag_index, holdings_know_tags) {
