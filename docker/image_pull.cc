@@ -13,11 +13,13 @@ constexpr size_t maxProgress = 16 * 1024 * 1024;
 
 }  // namespace
 
-base::HttpCall pullCall(const std::string& image, std::string headers) {
+base::HttpCall pullCall(const std::string& image, std::string headers,
+                        const std::string& platform) {
   if (pseudoImageOf(image) != PseudoImage::none) return pseudoImageCall(image);
   base::HttpCall call;
   call.method = "POST";
   call.target = "/images/create?fromImage=" + base::encodeQueryValue(listedImageName(image));
+  if (!platform.empty()) call.target += "&platform=" + base::encodeQueryValue(platform);
   call.headers = std::move(headers);
   call.timeout = pullTimeout;
   call.maxAnswer = maxProgress;
@@ -31,8 +33,9 @@ base::Status pulled(const base::HttpReply& reply) {
   return error.empty() ? base::Status() : base::Status::failed(std::move(error));
 }
 
-base::Task<base::Status> pullImage(LocalEngine& local, std::string image, std::string headers) {
-  base::HttpCall call = pullCall(image, std::move(headers));
+base::Task<base::Status> pullImage(LocalEngine& local, std::string image, std::string headers,
+                                   std::string platform) {
+  base::HttpCall call = pullCall(image, std::move(headers), platform);
   base::HttpReply reply = co_await local.change(std::move(call), Effect::containers, "");
   co_return pulled(reply);
 }

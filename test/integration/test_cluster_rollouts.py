@@ -317,6 +317,41 @@ def test_a_container_follows_its_image(cluster, compose, tmp_path):
     assert one.docker("inspect", "--format={{.Id}}", "shop") == updated
 
 
+def push_for_two_platforms(node, repository, text):
+    """Pushes an index whose images have /built with the text and their architecture. Both have the same programs."""
+    registry = f"{node.host.address}:5000"
+    staged = node.direct.docker("create", "busybox", "true")
+    files = node.direct.cli("export", staged).stdout
+    node.direct.docker("rm", staged)
+    manifests = []
+    for architecture in ("amd64", "386"):
+        name = f"{registry}/{repository}:{architecture}"
+        node.direct.docker("import", f"--platform=linux/{architecture}", "-", "imported", input=files)
+        node.direct.docker("build", "--quiet", f"--platform=linux/{architecture}", "--tag", name, "-",
+                           input=f"FROM imported\nRUN echo {text} {architecture} >/built".encode())
+        node.direct.docker("push", "--quiet", name)
+        node.direct.docker("rmi", name, "imported")
+        descriptor = node.direct.get(f"/distribution/{name}/json").json()["Descriptor"]
+        manifests.append(descriptor | {"platform": {"os": "linux", "architecture": architecture}})
+    kind = "application/vnd.docker.distribution.manifest.list.v2+json"
+    index = json.dumps({"schemaVersion": 2, "mediaType": kind, "manifests": manifests})
+    node.host.run("curl", "-sf", "-XPUT", f"-HContent-Type: {kind}", "--data-binary", index,
+                  f"http://{registry}/v2/{repository}/manifests/1")
+
+
+@pytest.mark.parametrize("number", [0, 1], ids=["classic", "containerd"])
+def test_the_watch_keeps_a_containers_platform(cluster, compose, tmp_path, number):
+    one, repository = cluster[0], f"foreign{number}"
+    push_for_two_platforms(one, repository, "old")
+    more = f"      io.drover.image.watch: 1s\n      io.drover.node: {cluster[number].name}\n    platform: linux/386\n"
+    write(tmp_path, {"compose.yaml": SHOP + more})
+    assert compose(one, "up", "--wait", VERSION="1", IMAGE=f"{one.host.address}:5000/{repository}:1").returncode == 0
+    assert published(one) == "1 old 386"
+    push_for_two_platforms(one, repository, "new")
+    assert wait_until(lambda: (text := published(one)).startswith("1 new") and text, 60) == "1 new 386"
+    wait_until(lambda: containers(one) == ["shop"], 60)
+
+
 def test_a_container_that_stops_first_keeps_its_address_and_outlives_a_broken_image(cluster, compose, tmp_path):
     one = cluster[0]
     image = f"{one.host.address}:5000/stopping:1"

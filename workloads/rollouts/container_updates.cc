@@ -12,7 +12,9 @@
 #include "docker/status_text.h"
 #include "labels/update_labels.h"
 #include "workloads/rollouts/copied_files.h"
+#include "workloads/rollouts/foreign_platform.h"
 #include "workloads/rollouts/updated_spec.h"
+#include "workloads/scheduler/platform.h"
 
 namespace rollouts {
 namespace {
@@ -144,9 +146,10 @@ base::Task<> ContainerUpdates::apply(Watcher watcher, std::string digest) {
       co_await orchestrator_.localCreate.trust().whyReplacesBuild(image + "@" + digest, "", true);
   if (!objection.empty()) throw base::ApiError(409, objection);
   const std::string pinned = watcher.image.repository() + "@" + digest;
+  const std::string platform = co_await platformOf(*node, watcher.id);
   bool isOlder = false;
   if (!isRunning(history_.publishedImage(watched)))
-    isOlder = co_await predatesBuild(*node, running, pinned);
+    isOlder = co_await predatesBuild(*node, running, pinned, platform);
   if (isOlder) {
     notify_("image-available", "container " + name +
                                    " keeps the image that Compose has built, because " + image +
@@ -155,11 +158,12 @@ base::Task<> ContainerUpdates::apply(Watcher watcher, std::string digest) {
     history_.decline(watched, digest);
     co_return;
   }
-  const std::string pulled = co_await pull(*node, image);
+  const std::string pulled = co_await pull(*node, image, platform);
   const std::string imageId(base::text(base::parseJson(pulled), "Id"));
   const bool isCurrent = isRunning(imageId);
   base::Status replaced;
-  if (!isCurrent) replaced = co_await replace(*node, watched, watcher.image, digest, imageId);
+  if (!isCurrent)
+    replaced = co_await replace(*node, watched, watcher.image, digest, imageId, platform);
   history_.markHandled(watched, digest);
   if (isCurrent) co_return;
   if (replaced.ok()) {
@@ -176,7 +180,7 @@ base::Task<> ContainerUpdates::apply(Watcher watcher, std::string digest) {
 
 // A build that was not pushed must not be undone. A pull by digest leaves the tag with that build.
 base::Task<bool> ContainerUpdates::predatesBuild(cluster::Node node, std::string running,
-                                                 std::string pinned) {
+                                                 std::string pinned, std::string platform) {
   const catalog::NodeReply own = co_await c_.nodeClient.get(node, "/images/" + running + "/json");
   if (own.status == 0) throw base::ApiError(503, "cannot inspect image " + running);
   const rapidjson::Document json = base::parseJson(own.body);
@@ -186,14 +190,28 @@ base::Task<bool> ContainerUpdates::predatesBuild(cluster::Node node, std::string
   if (std::ranges::any_of(base::texts(json, "RepoDigests"),
                           [&running](const auto& each) { return !each.ends_with(running); }))
     co_return false;
-  const std::string other = co_await pull(node, pinned);
+  const std::string other = co_await pull(node, pinned, platform);
   co_return docker::parseTime(base::text(base::parseJson(other), "Created")) <
       docker::parseTime(base::text(json, "Created"));
 }
 
-base::Task<std::string> ContainerUpdates::pull(cluster::Node node, std::string image) {
+base::Task<std::string> ContainerUpdates::platformOf(cluster::Node node, std::string container) {
+  const catalog::NodeReply inspected = co_await c_.nodeClient.inspect(node, container);
+  if (!inspected.done) throw base::ApiError(503, "cannot inspect container " + container);
+  const std::string imageId(base::text(base::parseJson(inspected.body), "Image"));
+  const catalog::NodeReply image = co_await c_.nodeClient.get(node, "/images/" + imageId + "/json");
+  if (image.status == 0) throw base::ApiError(503, "cannot inspect image " + imageId);
+  std::string own;
+  for (const cluster::NodeView& each : c_.nodes.nodeViews()) {
+    if (each.id == node.id) own = scheduler::platformOf(each.record.os, each.record.architecture);
+  }
+  co_return foreignPlatform(inspected.body, image.body, own);
+}
+
+base::Task<std::string> ContainerUpdates::pull(cluster::Node node, std::string image,
+                                               std::string platform) {
   orchestrator::ImageTrust& trust = orchestrator_.localCreate.trust();
-  base::HttpCall call = docker::pullCall(image, trust.pullHeaders(image, ""));
+  base::HttpCall call = docker::pullCall(image, trust.pullHeaders(image, ""), platform);
   catalog::NodeReply reply =
       co_await c_.nodeClient.change(node, std::move(call), docker::Effect::containers, "");
   if (reply.done) docker::pulled({reply.status, reply.head, reply.body}).throwIfFailed();
@@ -222,7 +240,7 @@ base::Task<std::shared_ptr<void>> ContainerUpdates::awaitTurn() {
 
 base::Task<base::Status> ContainerUpdates::replace(cluster::Node node, WatchedContainer watched,
                                                    docker::ImageReference image, std::string digest,
-                                                   std::string imageId) {
+                                                   std::string imageId, std::string platform) {
   const std::string& container = watched.id;
   const std::shared_ptr<void> turn = co_await awaitTurn();
   const catalog::NodeReply inspected = co_await c_.nodeClient.inspect(node, container);
@@ -248,7 +266,7 @@ base::Task<base::Status> ContainerUpdates::replace(cluster::Node node, WatchedCo
   if (!spec.ok()) co_return spec.status();
   const orchestrator::ContainerMove::Update update{
       [&spec](docker::CreateRequest& request) { request = docker::CreateRequest(spec.value()); },
-      std::bind_front(&ContainerUpdates::awaitReady, this, node, container)};
+      std::bind_front(&ContainerUpdates::awaitReady, this, node, container), std::move(platform)};
   orchestrator::Unit unit{container};
   const base::Result<orchestrator::Unit> moved =
       co_await orchestrator_.moves.run(std::move(unit), node, node, &update);

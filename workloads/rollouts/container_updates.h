@@ -26,13 +26,18 @@ class ContainerUpdates {
   std::vector<Watcher> watchers();
   base::Task<> apply(Watcher watcher, std::string digest);
   // Returns whether Compose has built the image `running` later than the registry's was built.
-  base::Task<bool> predatesBuild(cluster::Node node, std::string running, std::string pinned);
+  base::Task<bool> predatesBuild(cluster::Node node, std::string running, std::string pinned,
+                                 std::string platform);
+  // Returns an empty string if the container has the architecture of its node.
+  base::Task<std::string> platformOf(cluster::Node node, std::string container);
   // Returns the inspection of the image on that node.
-  base::Task<std::string> pull(cluster::Node node, std::string image);
+  base::Task<std::string> pull(cluster::Node node, std::string image, std::string platform);
   base::Task<std::shared_ptr<void>> awaitTurn();
   base::Task<base::Status> replace(cluster::Node node, WatchedContainer watched,
                                    docker::ImageReference image, std::string digest,
-                                   std::string imageId);
+                                   std::string imageId, std::string platform);
+  // Lets the protected containers that watch the tag be created again from the image that they run.
+  base::Task<> keepForProtected(std::string image, std::string imageId);
   base::Task<base::Status> awaitReady(cluster::Node node, std::string predecessor,
                                       std::string successor);
 

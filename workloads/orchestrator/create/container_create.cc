@@ -485,11 +485,9 @@ base::Task<std::string> ContainerCreate::imageIdToKeep(const CreateOrder& order)
   co_return id;
 }
 
-base::Task<base::Result<std::string>> ContainerCreate::createInternal(labels::Policy policy,
-                                                                      docker::CreateRequest request,
-                                                                      std::string name,
-                                                                      cluster::Node node,
-                                                                      std::string reason) {
+base::Task<base::Result<std::string>> ContainerCreate::createInternal(
+    labels::Policy policy, docker::CreateRequest request, std::string name, cluster::Node node,
+    std::string reason, std::string platform) {
   CreateClaims claimed(names_, volumes_);
   // Or all that are placed while the name is claimed would choose the same node.
   std::optional meanwhile = scheduler_.reserve(std::string(node.id.text()), policy, {});
@@ -498,6 +496,11 @@ base::Task<base::Result<std::string>> ContainerCreate::createInternal(labels::Po
   if (!refusal.ok()) co_return refusal;
   CreateOrder order = internalOrder(std::move(policy), std::move(request), std::move(name));
   order.reason = std::move(reason);
+  if (!platform.empty()) {
+    order.target += "&platform=" + base::encodeQueryValue(platform);
+    order.platform = order.asked.policy.platform = std::move(platform);
+    order.leaveToEngine = true;
+  }
   freeOfLinks(order);
   const std::string imageId = co_await imageIdToKeep(order);
   if (!imageId.empty()) {

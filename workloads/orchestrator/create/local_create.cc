@@ -137,8 +137,8 @@ base::Task<CreateAttempt> LocalCreate::create(const CreateOrder& order) {
   }
   if (asked.policy.pullAlways && trusted.pulled.empty()) {
     const std::string& image = asked.policy.image;
-    base::Status pulled =
-        co_await docker::pullImage(local_, image, trust_.pullHeaders(image, order.headers));
+    base::Status pulled = co_await docker::pullImage(
+        local_, image, trust_.pullHeaders(image, order.headers), order.platform);
     if (!pulled.ok()) {
       // Not 404, after which clients would pull by themselves.
       made.reply = refused(500, "pull of image " + image + ": " + pulled.why());

@@ -209,8 +209,7 @@ base::Task<base::Result<ImageTrust::Choice>> ImageTrust::choose(
     co_return base::Status(refusal.status(), refusal.what());
   }
   if (!choice.confirmed.empty()) co_return choice;
-  base::HttpCall call = docker::pullCall(image, std::move(headers));
-  if (!platform.empty()) call.target += "&platform=" + base::encodeQueryValue(platform);
+  base::HttpCall call = docker::pullCall(image, std::move(headers), platform);
   const base::HttpReply reply =
       co_await local_.change(std::move(call), docker::Effect::containers, "");
   const base::Status pulled = docker::pulled(reply);

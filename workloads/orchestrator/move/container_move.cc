@@ -136,8 +136,10 @@ base::Task<base::Result<ContainerMove::Member>> ContainerMove::makeSuccessor(Pai
   asked.policy.pullAlways = asked.policy.pullAlways || update;
   std::string reason = member.from.id == member.to.id ? "replaced for a new image"
                                                       : "moved from node " + member.from.name;
+  std::string platform = update ? update->platform : std::string();
   base::Result<std::string> made = co_await parts_.creation.createInternal(
-      std::move(asked.policy), std::move(request), member.waiting, member.to, std::move(reason));
+      std::move(asked.policy), std::move(request), member.waiting, member.to, std::move(reason),
+      std::move(platform));
   if (!made.ok()) co_return made.status();
   member.successor = std::move(made.value());
   co_return member;

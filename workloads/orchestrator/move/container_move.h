@@ -81,6 +81,7 @@ class ContainerMove {
     std::function<void(docker::CreateRequest& spec)> edit;
     // Waits until the successor with this ID can take the traffic.
     std::function<base::Task<base::Status>(std::string successor)> awaitReady;
+    std::string platform = {};  // empty for that of the node
   };
   // Moves containers that run; the new ones, in the same order. Throws nothing but what comes of
   // being cancelled.
