@@ -261,6 +261,10 @@ base::Task<base::Status> ContainerUpdates::replace(cluster::Node node, WatchedCo
   if (const std::string why = whyTied(c_, scheduler_, orchestrator_.relocation, *entry);
       !why.empty())
     co_return base::Status::failed(why + "; update it with \"docker compose up\"");
+  // Compose compares its label with the ID that the cluster shows, which may be another store's.
+  if (std::string meant = c_.locator.meaning(image.familiar());
+      c_.locator.isSameImage(meant, imageId))
+    imageId = std::move(meant);
   const base::Result<std::string> spec =
       updatedSpec(specOfContainer(c_, *entry), inspected.body, oldImage.body, imageId);
   if (!spec.ok()) co_return spec.status();
