@@ -352,6 +352,30 @@ def test_the_watch_keeps_a_containers_platform(cluster, compose, tmp_path, numbe
     wait_until(lambda: containers(one) == ["shop"], 60)
 
 
+def test_a_failed_update_does_not_make_compose_downgrade_another_service(cluster, compose, tmp_path):
+    one = cluster[0]
+    variables = {"VERSION": "1", "IMAGE": f"{one.host.address}:5000/two-users:1"}
+    push(one, variables["IMAGE"], "old")
+    picky = """  picky:
+    image: ${IMAGE}
+    init: true
+    command: sh -c 'grep old /built && sleep 1d'
+    profiles: [later]
+    labels: [io.drover.image.watch=1s]
+"""
+    write(tmp_path, {"compose.yaml": SHOP + "      io.drover.image.watch: 1s\n" + picky})
+    assert compose(one, "--profile=later", "up", "--wait", **variables).returncode == 0
+    try:
+        one.docker("pause", "shop-picky-1")  # The watch leaves it alone.
+        push(one, variables["IMAGE"], "new")
+        wait_until(lambda: published(one) == "1 new" and containers(one) == ["shop", "shop-picky-1"], 60)
+        one.docker("unpause", "shop-picky-1")
+        wait_until(lambda: any("the tag keeps the new image" in each.log() for each in cluster), 60)
+        assert compose(one, "up", "--wait", **variables).returncode == 0 and published(one) == "1 new"
+    finally:
+        compose(one, "--profile=later", "down")
+
+
 def test_a_container_that_stops_first_keeps_its_address_and_outlives_a_broken_image(cluster, compose, tmp_path):
     one = cluster[0]
     image = f"{one.host.address}:5000/stopping:1"

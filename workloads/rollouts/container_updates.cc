@@ -62,6 +62,23 @@ std::string findUnfinishedUpdate(const catalog::Context& c) {
   return {};
 }
 
+// Returns the name of a container of another Compose service that has this image, or "".
+std::string findOtherUser(const catalog::Context& c, const WatchedContainer& watched,
+                          const std::string& imageId) {
+  for (const cluster::Node& node : c.nodes.nodes()) {
+    for (const auto& [id, entry] : c.index.of(node.id)) {
+      if (!c.locator.isSameImage(entry->second.imageId, imageId)) continue;
+      const labels::Labels own = catalog::labelMapOf(entry->second);
+      const std::string image = docker::CreateRequest(specOfContainer(c, *entry)).image();
+      if (labels::isComposeReplica(own) &&
+          labels::identityOf(own).fullService() != watched.service &&
+          docker::listedImageName(image) == docker::listedImageName(watched.image))
+        return orchestrator::calledName(*entry);
+    }
+  }
+  return {};
+}
+
 // Returns false if a client has interrupted the update, or a node or a registry did not respond.
 bool isVerdict(const base::Status& status) {
   return status.code() != orchestrator::updateInterrupted && status.code() != 503;
@@ -278,6 +295,12 @@ base::Task<base::Status> ContainerUpdates::replace(cluster::Node node, WatchedCo
   // The next check tries again.
   if (!isVerdict(moved.status())) moved.status().throwIfFailed();
   history_.markFailed(watched, digest);
+  // `docker compose up` would downgrade that container, on data that the new version has written.
+  if (const std::string other = findOtherUser(c_, watched, imageId); !other.empty())
+    co_return base::Status::failed(moved.why() +
+                                   "; the tag keeps the new image, because container " + other +
+                                   " has it, so put the old image's digest into the Compose file "
+                                   "before the next \"docker compose up\"");
   // The next `docker compose up` would otherwise install the image that has just failed.
   base::HttpCall tag = catalog::changeCall(
       "POST", "/images/" + oldImageId + "/tag?repo=" + base::encodeQueryValue(image.repository()) +
