@@ -6,6 +6,7 @@
 #include "base/json.h"
 #include "docker/heads.h"
 #include "docker/protection.h"
+#include "labels/update_labels.h"
 #include "workloads/orchestrator/model/healed.h"
 #include "workloads/orchestrator/move/container_move.h"
 
@@ -15,11 +16,17 @@ namespace {
 // What waits to take a place is left alone for so long after it was seen first.
 constexpr base::milliseconds leftAfter(20'000);
 
-// A move keeps a container's author, so a member's container is no successor of an admin's.
-bool isForged(const catalog::ContainerIndex::Entry& successor,
+// A move keeps a container's author, so a member's container is no successor of an admin's. The
+// exception is an update by the image watch, whose new image may give the successor that author.
+bool isForged(const catalog::ContainerIndex::Entry& successor, const std::string& name,
               const catalog::ContainerIndex::Entry* original) {
-  return original && catalog::findLabel(successor.second.labels, docker::authorLabel) &&
-         !catalog::findLabel(original->second.labels, docker::authorLabel);
+  if (!original) return false;
+  const auto& old = original->second;
+  const bool isUpdate = old.owner == successor.second.owner &&
+                        catalog::findLabel(old.labels, labels::imageWatchLabel) &&
+                        std::ranges::count(old.names, name) > 0;
+  return !isUpdate && catalog::findLabel(successor.second.labels, docker::authorLabel) &&
+         !catalog::findLabel(old.labels, docker::authorLabel);
 }
 
 }  // namespace
@@ -57,7 +64,7 @@ std::vector<ContainerMove::LeftUnit> ContainerMove::findLeft() {
       std::optional<catalog::MovingName> name;
       if (!names.empty()) name = catalog::parseMovingName(names.front());
       if (!name || (isHealed(*name) && !isPlaceTaken(entry->first, *name))) continue;
-      if (isForged(*entry, parts_.index.find(name->shortId).entry)) continue;
+      if (isForged(*entry, name->name, parts_.index.find(name->shortId).entry)) continue;
       seenSince_.try_emplace(entry->first, parts_.loop.now());
       waiting.emplace(entry->first, Left{entry->first, node, names.front(), std::move(*name)});
     }
