@@ -309,9 +309,28 @@ base::Task<base::Status> ContainerUpdates::replace(cluster::Node node, WatchedCo
       co_await c_.nodeClient.change(node, std::move(tag), docker::Effect::containers, "");
   std::vector<cluster::Node> nodes{node};
   co_await orchestrator_.catchUp.with(std::move(nodes));
-  if (tagged.done) co_return moved.status();
+  if (tagged.done) {
+    co_await keepForProtected(image.familiar(), oldImageId);
+    co_return moved.status();
+  }
   co_return base::Status::failed(moved.why() +
                                  "; its tag still means the new image: " + tagged.why());
+}
+
+base::Task<> ContainerUpdates::keepForProtected(std::string image, std::string imageId) {
+  std::vector<docker::CreateRequest> requests;
+  for (const Watcher& each : watchers()) {
+    const catalog::ContainerIndex::Entry* entry = c_.index.find(each.id).entry;
+    if (entry && each.image.familiar() == image &&
+        c_.locator.isSameImage(entry->second.imageId, imageId))
+      requests.emplace_back(specOfContainer(c_, *entry));
+  }
+  base::Task<> keep =
+      orchestrator_.localCreate.trust().keepImage(image, std::move(imageId), std::move(requests));
+  const base::Status kept = co_await base::statusOf(std::move(keep));
+  if (!kept.ok())
+    c_.log.warn("failed to keep the image of protected containers",
+                {{"image", image}, {"reason", kept.why()}});
 }
 
 base::Task<base::Status> ContainerUpdates::awaitReady(cluster::Node node, std::string predecessor,

@@ -96,6 +96,11 @@ base::Task<> AdminImages::allowRegistry(std::string name, bool replacesBuild) {
   co_await store(std::move(*image));
 }
 
+base::Task<> AdminImages::keepPulled(std::string name, std::string id) {
+  AdminImage image{docker::listedImageName(name), {std::move(id)}, true};
+  co_await store(std::move(image));
+}
+
 base::Task<> AdminImages::notePull(std::string name) {
   AdminImage image{docker::listedImageName(name), {}, true};
   // Other nodes have the member's tag until they learn of this pull.

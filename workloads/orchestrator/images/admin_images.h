@@ -38,6 +38,8 @@ class AdminImages {
   // are refused with the remedy.
   base::Task<> confirm(std::string name, std::vector<std::string> ids);
   base::Task<> allowRegistry(std::string name, bool replacesBuild);
+  // Confirms an earlier image of the registry, which the next pull may replace.
+  base::Task<> keepPulled(std::string name, std::string id);
   // These two let a pull replace a member's tag, which is known to be nobody's build.
   base::Task<> notePull(std::string name);
   base::Task<> noteMemberTag(std::string name, std::string id);

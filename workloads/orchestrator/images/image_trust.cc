@@ -81,6 +81,20 @@ base::Task<std::string> ImageTrust::whyIgnoresRegistry(std::string image, std::s
       "\" and update the service with --force";
 }
 
+base::Task<> ImageTrust::keepImage(std::string tag, std::string id,
+                                   std::vector<docker::CreateRequest> users) {
+  if (!isOn()) co_return;
+  bool isTrusted = false;
+  for (const docker::CreateRequest& each : users) {
+    if (!isTrusted) isTrusted = co_await isProtected(each);
+  }
+  const std::vector<std::string> ids{id};
+  if (isTrusted)
+    isTrusted =
+        co_await isAnyFromRegistry(ids, docker::imageRepository(tag), lookupHeaders(tag, ""));
+  if (isTrusted) co_await adminImages_.keepPulled(std::move(tag), std::move(id));
+}
+
 std::string ImageTrust::lookupHeaders(std::string_view image, const std::string& auth) const {
   return pullHeaders(image, auth.empty() ? "" : "X-Registry-Auth: " + auth + "\r\n");
 }

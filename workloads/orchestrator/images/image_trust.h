@@ -51,6 +51,11 @@ class ImageTrust {
   // digest, while the registry has another image under that tag.
   base::Task<std::string> whyIgnoresRegistry(std::string image, std::string auth);
 
+  // Lets protected containers use `id` until the tag is pulled again. This takes effect only if the
+  // image is from its registry, and one of the `users` that run it is protected, because a member
+  // may have chosen any other. Throws base::ApiError.
+  base::Task<> keepImage(std::string tag, std::string id, std::vector<docker::CreateRequest> users);
+
   // Replaces the request's image with its ID. Fails with 404 if this engine does not have it, and
   // with 403 if an unprotected container would inherit labels that members may not set.
   base::Task<base::Status> pin(docker::CreateRequest& request, Choice choice);
