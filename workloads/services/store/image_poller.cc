@@ -8,7 +8,7 @@ namespace services {
 namespace {
 
 constexpr base::milliseconds imageWatchDelay(250);
-constexpr base::milliseconds longestCheckBackoff(3'600'000);
+constexpr base::milliseconds longestCheckBackoff(3'600'000), longestFirstWait(600'000);
 
 base::milliseconds checkInterval(base::milliseconds interval, int failures) {
   return base::Backoff(interval, longestCheckBackoff).delayAfter(failures);
@@ -50,7 +50,10 @@ void ImagePoller::reconcile() {
   });
   std::erase_if(pausedUntil_, [&](const auto& each) { return now >= each.second; });
   for (auto& [key, group] : all) {
-    Check& state = checksByImage_.try_emplace(key, Check{now}).first->second;
+    // A leader that restarts more often than a long interval would otherwise never check.
+    const base::Time last =
+        now - std::max(group.interval - longestFirstWait, base::milliseconds(0));
+    Check& state = checksByImage_.try_emplace(key, Check{last}).first->second;
     if (state.isRunning || group.idle.empty()) continue;
     base::Time due = state.last + checkInterval(group.interval, state.failures);
     if (auto paused = pausedUntil_.find(group.image.domain); paused != pausedUntil_.end())
