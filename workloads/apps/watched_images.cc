@@ -62,6 +62,25 @@ std::string pinOfRunningImage(const Site& site, const services::Service& service
   return {};
 }
 
+// An update whose tasks cannot be placed says nothing about the image.
+void requireNodesForTasks(const Site& site, const Stacks& stacks,
+                          const std::vector<std::string>& names) {
+  std::set<std::string> nodesUp;
+  for (const cluster::Node& node : site.context.nodes.nodes()) {
+    if (node.up) nodesUp.emplace(node.id.text());
+  }
+  for (const std::string& name : names) {
+    const services::Service* service = stacks.service(name);
+    if (!service) continue;
+    for (const auto& [id, task] : site.services.directory.tasksOf(service->id)) {
+      const bool isUnplaced = task.node.empty() && !task.error.empty();
+      const bool isAway = task.slot != 0 && !task.node.empty() && !nodesUp.contains(task.node);
+      if (isLive(task) && (isUnplaced || isAway))
+        throw base::ApiError(503, "a task of service " + name + " has no node that is up");
+    }
+  }
+}
+
 // A registry that refuses a pull says nothing about the image, so that must not fail a revision.
 base::Task<> fetchForTasks(Site site, const Stacks& stacks, std::vector<std::string> names,
                            std::string image, std::string auth) {
@@ -158,6 +177,7 @@ base::Task<bool> Planner::updateImage(std::string name, std::string image) {
     spec = JsonEdit(spec).setText(serviceImagePath, image).text();
   }
   try {
+    requireNodesForTasks(site_, stacks_, updated);
     if (!pinsFirst)
       co_await fetchForTasks(site_, stacks_, updated, image, draft.stack.authFor(image));
     requireIdle();
