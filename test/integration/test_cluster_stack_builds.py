@@ -350,3 +350,17 @@ def test_only_a_build_that_resolves_an_outdated_image_is_refused(cluster, git, b
     deploy(one, "shop", *from_git(git, "gone"))
     assert built(f"FROM {name}\n", "--pull").returncode == 0
     assert run_printing(one, one, "result") == "new"
+
+
+def test_a_rollback_holds_against_the_commit_that_it_has_canceled(one, git):
+    git.commit("held", project(1))
+    deploy(one, "shop", "--git", git.url("held"), "--ca", git.ca, "--poll=5s")
+    git.commit("held", project(2))
+    await_revision(one, "shop", 2)
+    git.commit("held", project(3, "RUN sleep 1d"))
+    canceled = await_build(one)
+    assert "will not be deployed" in plugin.run(one, "stack", "rollback", "shop", timeout=180)[1]
+    assert stack(one, "shop")["Git"]["Commit"] == canceled["Commit"]
+    git.commit("held", project(4))
+    await_revision(one, "shop", 4)
+    assert [each["State"] for each in builds(one) if each["Commit"] == canceled["Commit"]] == ["canceled"]

@@ -27,7 +27,9 @@ class BuildPlanner {
   base::Task<> provide(const DeployRequest& request, const Project& project, Draft& draft);
 
   base::Task<> requireImages(const StackSpecs& specs) { return images_.requireAll(specs); }
-  bool isRunning(const std::string& stack) const { return builds_.runningOf(stack).has_value(); }
+  std::optional<StackBuild> runningOf(const std::string& stack) const {
+    return builds_.runningOf(stack);
+  }
 
  private:
   base::Task<BuiltImageMap> adoptClientImages(const DeployRequest& request, const Project& project);
