@@ -364,3 +364,18 @@ def test_a_rollback_holds_against_the_commit_that_it_has_canceled(one, git):
     git.commit("held", project(4))
     await_revision(one, "shop", 4)
     assert [each["State"] for each in builds(one) if each["Commit"] == canceled["Commit"]] == ["canceled"]
+
+
+def test_a_build_does_not_undo_docker_stack_rm(cluster, git, build_on):
+    one = cluster[0]
+    build_on(one)
+    git.commit("removed", project(1))
+    deploy(one, "shop", *from_git(git, "removed"))
+    git.commit("removed", project(2, "RUN sleep 987 || true"))
+    with plugin.started(one, "stack", "sync", "shop") as sync:
+        in_host = [*one.host.inside("pid", "mount"), "pgrep", "--full", "--exact", "sleep 987"]
+        step = wait_until(lambda: subprocess.run(in_host, capture_output=True).stdout.strip(), 30)
+        one.docker("stack", "rm", "shop")
+        subprocess.run([*one.host.inside("pid", "mount"), "kill", "-KILL", step], check=True)
+        assert sync.wait(60) == 1
+    assert builds(one)[0]["State"] == "succeeded" and "shop_app" not in one.docker("service", "ls")

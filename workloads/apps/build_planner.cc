@@ -159,6 +159,7 @@ base::Task<> BuildPlanner::provide(const DeployRequest& request, const Project& 
   const Content current =
       draft.stack.revisions.empty() ? Content() : stacks_.content(draft.stack.current());
   const BuiltImageMap& earlier = current.images;
+  const bool hadServices = !stacks_.services(request.stack).empty();
   const auto isUnchanged = [&earlier](const ServiceBuild& each) {
     return earlier.contains(each.service) &&
            earlier.at(each.service).definition == base::sha256(each.definition);
@@ -209,6 +210,10 @@ base::Task<> BuildPlanner::provide(const DeployRequest& request, const Project& 
     if (isNew) co_await images_.secure(image.name, request.stack + "_" + each.service);
     draft.content.images[each.service] = std::move(image);
   }
+  // `docker stack rm` knows nothing of builds.
+  if (buildsCommit && hadServices && stacks_.services(request.stack).empty())
+    throw base::ApiError(buildCanceledStatus,
+                         "stack " + request.stack + " was removed during its build");
   if (built.empty() && !isOnlyPlanned) co_await images_.requireAll(draft.content.specs);
 }
 
