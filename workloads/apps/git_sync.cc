@@ -171,6 +171,14 @@ base::Task<> GitSync::syncNewCommit(std::string name) {
     if (stack.git->hasErrorOfCommit()) co_return;
   } catch (const base::ApiError& failure) {
     if (failure.status() == buildCanceledStatus) co_return;
+    // Another deploy has overtaken this one, and no poll may come to repeat it.
+    if (const Stack* now = stacks_.find(name); isDeploying && failure.status() == 409 && now &&
+                                               now->version() != stack.version() &&
+                                               now->current().rollbackTo == 0) {
+      syncing_[name] = true;
+      if (isRequested) requested_.insert(name);
+      co_return;
+    }
     error = failure.what();
     // A failure of the server or of the cluster is not the commit's, which is tried again.
     if (failure.status() < 500 && isDeploying) {
