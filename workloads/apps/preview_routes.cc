@@ -22,8 +22,12 @@ api::Preview shownPreview(const Module& m, const PreviewSet& set, const Preview&
                      preview.warnings,
                      preview.exists() ? preview.updatedAt + set.ttl : 0};
   if (preview.state == "waiting" && m.builds.runningOf(shown.stack)) shown.state = "deploying";
-  if (preview.state != "deployed") return shown;
   const Stack* stack = m.stacks.find(shown.stack);
+  // `stack sync` may have deployed the commit that had failed.
+  const bool isSynced = preview.state == "failed" && stack && stack->id == preview.stackId &&
+                        stack->git && stack->git->commit == preview.commit &&
+                        stack->git->error.empty();
+  if (preview.state != "deployed" && !isSynced) return shown;
   shown.state = !stack                           ? "removed"
                 : stack->current().isUnderWay()  ? "deploying"
                 : stack->current().error.empty() ? "deployed"
