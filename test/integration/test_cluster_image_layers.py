@@ -1,6 +1,5 @@
 """Only the layers that a node lacks are sent to it, between every pair of image stores."""
 
-import contextlib
 import os
 import subprocess
 from concurrent.futures import ThreadPoolExecutor
@@ -10,7 +9,7 @@ import pytest
 from harness import toolchain
 from harness.cluster import Lab, await_agreement, clustered
 from harness.engine import wait_until
-from harness.images import build, layers, run_printing
+from harness.images import build, layers, run_printing, stalled_transfer
 
 BASE_BYTES = 3_000_000
 STORES = ["classic", "containerd", "20.10"]
@@ -186,17 +185,6 @@ def test_an_outdated_base_that_droverd_did_not_foresee_fails_one_build(cluster, 
     assert refused.returncode == 1 and b"start the build again" in refused.stderr
     builder.docker("build", "--tag=on-unforeseen", tmp_path, env={"DOCKER_BUILDKIT": "1"})
     assert run_printing(builder, builder, "on-unforeseen") == f"new-{store}"
-
-
-@contextlib.contextmanager
-def stalled_transfer(target):
-    """Drops the packets of connections that have brought a megabyte. Yields a function that tells whether it has."""
-    chain = "type filter hook input priority 0; ip protocol tcp ct bytes > 1000000 counter drop;"
-    target.host.run("nft", f"table ip stall {{ chain input {{ {chain} }}; }}")
-    try:
-        yield lambda: "packets 0 " not in target.host.run("nft", "list", "table", "ip", "stall")
-    finally:
-        target.host.run("nft", "delete", "table", "ip", "stall")
 
 
 @pytest.mark.parametrize("store", STORES[:2])

@@ -1,5 +1,7 @@
 """Images that tell which one they are."""
 
+import contextlib
+
 
 def build(node, tag, word, base="busybox"):
     """An image that prints this word, by way of this node; its id."""
@@ -19,3 +21,14 @@ def layers(node, image):
 
 def image_id(client, name):
     return client.get(f"/images/{name}/json").json()["Id"]
+
+
+@contextlib.contextmanager
+def stalled_transfer(target):
+    """Drops the packets of connections that have brought a megabyte. Yields a function that tells whether it has."""
+    chain = "type filter hook input priority 0; ip protocol tcp ct bytes > 1000000 counter drop;"
+    target.host.run("nft", f"table ip stall {{ chain input {{ {chain} }}; }}")
+    try:
+        yield lambda: "packets 0 " not in target.host.run("nft", "list", "table", "ip", "stall")
+    finally:
+        target.host.run("nft", "delete", "table", "ip", "stall")
