@@ -102,6 +102,8 @@ std::vector<std::string> DockerfileScanner::scan(std::string_view bytes) {
     const std::string_view before(window_.data(), rest.data() - keyword.size());
     const size_t last = before.find_last_not_of(" \t");
     if (last == std::string_view::npos) return !isCut;
+    // In BuildKit's stream, a file follows the Protobuf tag 0x22 and its length.
+    if (before[last] == '\x22' || (last > 0 && before[last - 1] == '\x22')) return true;
     return last + 1 == before.size() || !std::isgraph(static_cast<unsigned char>(before[last]));
   };
   for (std::string_view keyword : {"ARG", "Arg", "arg"}) {

@@ -48,6 +48,10 @@ Test(dockerfile_scanner, instructions_name_images) {
       {"# ARG V=14\nARG\tV=15\nFROM base:$V\n", {"base:15"}},
       {"ARG V=16\nARG V=17\nFROM base:$V\n", {"base:16", "base:17"}},
       {"RUN true\n  FROM base:18\n# FROM base:19\n", {"base:18"}},
+      {"\x22\x41  FROM base:20\n", {"base:20"}},
+      {"\x22\x20"
+       "FROM base:21\n",
+       {"base:21"}},
       {"from redis import Redis\n", {}},
       {"import { createClient } from 'redis'\n", {}},
       {"FROM\nFROM $UNSET\n", {}},
