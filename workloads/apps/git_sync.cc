@@ -172,9 +172,8 @@ base::Task<> GitSync::syncNewCommit(std::string name) {
   } catch (const base::ApiError& failure) {
     if (failure.status() == buildCanceledStatus) co_return;
     // Another deploy has overtaken this one, and no poll may come to repeat it.
-    if (const Stack* now = stacks_.find(name); isDeploying && failure.status() == 409 && now &&
-                                               now->version() != stack.version() &&
-                                               now->current().rollbackTo == 0) {
+    if (const Stack* now = stacks_.find(name);
+        isDeploying && failure.status() == 409 && now && now->version() != stack.version()) {
       syncing_[name] = true;
       if (isRequested) requested_.insert(name);
       co_return;
