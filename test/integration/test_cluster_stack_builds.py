@@ -8,7 +8,7 @@ import pytest
 from harness import plugin
 from harness.cluster import await_agreement, clustered
 from harness.engine import wait_until
-from harness.images import build, image_id, run_printing
+from harness.images import build, image_id, run_printing, stalled_transfer
 from harness.stacks import (QUICK, await_revision, buildx_option, compose_option, deploy, git_server, remove_all,
                             run_in, stack, write)
 from test_cluster_rollouts import push
@@ -379,3 +379,28 @@ def test_a_build_does_not_undo_docker_stack_rm(cluster, git, build_on):
         subprocess.run([*one.host.inside("pid", "mount"), "kill", "-KILL", step], check=True)
         assert sync.wait(60) == 1
     assert builds(one)[0]["State"] == "succeeded" and "shop_app" not in one.docker("service", "ls")
+
+
+@pytest.mark.parametrize("command", ["stop", "rollback"])
+def test_a_command_holds_against_a_build_whose_image_is_being_copied(cluster, git, build_on, command):
+    one, two, third = cluster
+    name = f"copied-{command}"
+    build_on(one)
+    for version in (1, 2):
+        git.commit(name, project(version))
+        deploy(one, "shop", *from_git(git, name))
+    # No node has its first layer, so it travels on a connection of its own.
+    large = f"WORKDIR /{name}\nCOPY --from=busybox /bin /bin\nRUN head -c 3000000 /dev/urandom >/random\n"
+    git.commit(name, {"app/Dockerfile": "FROM scratch\n" + large})
+    with stalled_transfer(two) as at_two, stalled_transfer(third) as at_third:
+        with plugin.started(one, "stack", "sync", "shop") as sync:
+            wait_until(lambda: at_two() or at_third(), 60)
+            plugin.run(one, "stack", command, "shop", timeout=180)
+            for node in (two, third):
+                node.host.run("nft", "flush", "table", "ip", "stall")
+            assert sync.wait(120) == 1
+    after = stack(one, "shop")
+    if command == "stop":
+        assert after["Revision"] == 2 and running(one)[0] == ""
+    else:
+        assert after["Revision"] == 3 and after["Git"]["Commit"] == builds(one)[0]["Commit"]

@@ -8,6 +8,7 @@
 #include "docker/built_image.h"
 #include "docker/registry_auth.h"
 #include "workloads/apps/model/mapping.h"
+#include "workloads/apps/model/stopping.h"
 #include "workloads/apps/tools/git_checkout.h"
 
 namespace apps {
@@ -22,7 +23,24 @@ std::string followedCommit(const Draft& draft) {
   return !prefix.empty() && commit.starts_with(prefix) ? commit.substr(prefix.size()) : "";
 }
 
+bool isActive(const Stacks& stacks, const std::string& name) {
+  auto services = stacks.services(name);
+  return !services.empty() && std::ranges::none_of(services[name], [](const auto* each) {
+    return isStopped(each->spec);
+  });
+}
+
 }  // namespace
+
+std::string BuildPlanner::pendingCommit(const Stack& stack) const {
+  const std::vector<StackBuild> builds = builds_.of(stack.name);
+  if (!stack.git || builds.empty() || builds.front().source != stack.git->remote.text()) return {};
+  const StackBuild& last = builds.front();
+  const bool isBeingCopied =
+      last.state == "succeeded" && last.commit != stack.git->commit &&
+      std::chrono::seconds(last.endedAt + 1) > std::chrono::nanoseconds(stack.current().appliedAt);
+  return last.isRunning() || isBeingCopied ? last.commit : std::string();
+}
 
 base::Task<BuiltImageMap> BuildPlanner::adoptClientImages(const DeployRequest& request,
                                                           const Project& project) {
@@ -159,7 +177,7 @@ base::Task<> BuildPlanner::provide(const DeployRequest& request, const Project& 
   const Content current =
       draft.stack.revisions.empty() ? Content() : stacks_.content(draft.stack.current());
   const BuiltImageMap& earlier = current.images;
-  const bool hadServices = !stacks_.services(request.stack).empty();
+  const bool wasActive = isActive(stacks_, request.stack);
   const auto isUnchanged = [&earlier](const ServiceBuild& each) {
     return earlier.contains(each.service) &&
            earlier.at(each.service).definition == base::sha256(each.definition);
@@ -210,10 +228,10 @@ base::Task<> BuildPlanner::provide(const DeployRequest& request, const Project& 
     if (isNew) co_await images_.secure(image.name, request.stack + "_" + each.service);
     draft.content.images[each.service] = std::move(image);
   }
-  // `docker stack rm` knows nothing of builds.
-  if (buildsCommit && hadServices && stacks_.services(request.stack).empty())
+  // Neither change stores a revision, and neither can cancel a build that is copying its images.
+  if (buildsCommit && wasActive && !isActive(stacks_, request.stack))
     throw base::ApiError(buildCanceledStatus,
-                         "stack " + request.stack + " was removed during its build");
+                         "stack " + request.stack + " was stopped or removed during its build");
   if (built.empty() && !isOnlyPlanned) co_await images_.requireAll(draft.content.specs);
 }
 

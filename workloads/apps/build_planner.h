@@ -27,9 +27,9 @@ class BuildPlanner {
   base::Task<> provide(const DeployRequest& request, const Project& project, Draft& draft);
 
   base::Task<> requireImages(const StackSpecs& specs) { return images_.requireAll(specs); }
-  std::optional<StackBuild> runningOf(const std::string& stack) const {
-    return builds_.runningOf(stack);
-  }
+  bool isRunning(const std::string& stack) const { return builds_.runningOf(stack).has_value(); }
+  // Returns the commit that is being built, or whose images are being copied, or an empty string.
+  std::string pendingCommit(const Stack& stack) const;
 
  private:
   base::Task<BuiltImageMap> adoptClientImages(const DeployRequest& request, const Project& project);

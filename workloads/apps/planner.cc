@@ -319,13 +319,12 @@ base::Task<api::Plan> Planner::rollBack(DeployRequest request, std::optional<uin
   draft.redaction = redactionFor(*earlier, draft.content.source,
                                  redactionFor(current, stacks_.content(current).source));
   draft.plan.warnings.emplace_back("a rollback does not restore the data in volumes");
-  // The rollback cancels that build, and the next poll must not take its commit for a new one.
-  if (const std::optional<StackBuild> build = builds_.runningOf(request.stack);
-      build && link && build->source == link->remote.text()) {
-    draft.stack.git->commit = build->commit;
+  // The rollback ends the deploy of that commit, and the next poll must not take it for a new one.
+  if (const std::string pending = builds_.pendingCommit(draft.stack); !pending.empty()) {
+    draft.stack.git->commit = pending;
     draft.stack.git->error.clear();
     draft.plan.warnings.push_back(
-        "commit " + build->commit.substr(0, 12) +
+        "commit " + pending.substr(0, 12) +
         " is being built, and will not be deployed until you run \"docker drover stack sync " +
         request.stack + "\"");
   }

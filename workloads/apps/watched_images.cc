@@ -149,7 +149,7 @@ base::Task<bool> Planner::updateImage(std::string name, std::string image) {
       throw base::ApiError(
           503, "stack " + request.stack + " is stopped, or its last deploy has not succeeded");
     // The deploy that waits for the build would have to begin again.
-    if (builds_.runningOf(request.stack))
+    if (builds_.isRunning(request.stack))
       throw base::ApiError(503, "stack " + request.stack + " is being built");
   };
   requireIdle();
