@@ -352,6 +352,34 @@ def test_the_watch_keeps_a_containers_platform(cluster, compose, tmp_path, numbe
     wait_until(lambda: containers(one) == ["shop"], 60)
 
 
+def test_compose_recreates_nothing_after_an_update_on_both_image_stores(cluster, compose, tmp_path):
+    one, two, third = cluster
+    image = f"{one.host.address}:5000/both-stores:1"
+
+    def push_own(text):
+        """The containerd store would pull an image incompletely that begins with a layer of its busybox."""
+        dockerfile = f"FROM scratch\nWORKDIR /both\nCOPY --from=busybox /bin /bin\nRUN echo {text} >/built"
+        one.direct.docker("build", "--tag", image, "-", input=dockerfile.encode())
+        one.direct.docker("push", image)
+        one.direct.docker("rmi", image)
+
+    def await_update(name):
+        wait_until(lambda: one.cli("exec", name, "cat", "/built").stdout == b"new\n", 60)
+
+    push_own("old")
+    write(tmp_path, {"compose.yaml": "services:\n" + "".join(
+        f"  {name}: {{image: '{image}', init: true, command: sleep 1d, "
+        f"labels: [io.drover.image.watch=1s, io.drover.node={node.name}]}}\n"
+        for name, node in (("classic", third), ("containerd", two)))})
+    assert compose(one, "up", "--wait").returncode == 0
+    one.docker("pause", "shop-containerd-1")  # The watch leaves it alone.
+    push_own("new")
+    await_update("shop-classic-1")
+    one.docker("unpause", "shop-containerd-1")
+    await_update("shop-containerd-1")
+    assert b"Recreate" not in compose(one, "up", "--wait").stderr
+
+
 def test_a_failed_update_does_not_make_compose_downgrade_another_service(cluster, compose, tmp_path):
     one = cluster[0]
     variables = {"VERSION": "1", "IMAGE": f"{one.host.address}:5000/two-users:1"}

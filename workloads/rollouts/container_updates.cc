@@ -19,7 +19,8 @@
 namespace rollouts {
 namespace {
 
-constexpr std::chrono::seconds nodeRestartsWithin(60), askNodeEvery(1), settledWithin(180);
+constexpr std::chrono::seconds nodeRestartsWithin(60), askNodeEvery(1), settledWithin(180),
+    pullIsRecordedWithin(5);
 
 std::string specOfContainer(const catalog::Context& c,
                             const catalog::ContainerIndex::Entry& entry) {
@@ -259,6 +260,11 @@ base::Task<base::Status> ContainerUpdates::replace(cluster::Node node, WatchedCo
                                                    docker::ImageReference image, std::string digest,
                                                    std::string imageId, std::string platform) {
   const std::string& container = watched.id;
+  const std::function<bool()> isMeant = [&] {
+    return c_.locator.isSameImage(c_.locator.meaning(image.familiar()), imageId);
+  };
+  // The node publishes an image only some time after its pull.
+  co_await c_.causality.untilRecords(isMeant, pullIsRecordedWithin);
   const std::shared_ptr<void> turn = co_await awaitTurn();
   const catalog::NodeReply inspected = co_await c_.nodeClient.inspect(node, container);
   const std::string oldImageId(base::text(base::parseJson(inspected.body), "Image"));
@@ -279,9 +285,7 @@ base::Task<base::Status> ContainerUpdates::replace(cluster::Node node, WatchedCo
       !why.empty())
     co_return base::Status::failed(why + "; update it with \"docker compose up\"");
   // Compose compares its label with the ID that the cluster shows, which may be another store's.
-  if (std::string meant = c_.locator.meaning(image.familiar());
-      c_.locator.isSameImage(meant, imageId))
-    imageId = std::move(meant);
+  if (isMeant()) imageId = c_.locator.meaning(image.familiar());
   const base::Result<std::string> spec =
       updatedSpec(specOfContainer(c_, *entry), inspected.body, oldImage.body, imageId);
   if (!spec.ok()) co_return spec.status();
