@@ -222,3 +222,19 @@ def test_a_tag_that_moved_while_a_node_was_down_survives_a_restart_of_its_builde
         await_agreement(cluster, 60)
     wait_until(lambda: layers_through(absent, "restarted:1") == layers(builder, "earlier:1"), 30)
     assert [run_printing(other, each, "restarted:1") for each in cluster] == ["new"] * 3
+
+
+def test_a_tag_that_moves_while_its_droverd_is_down_counts(cluster):
+    first, other, builder = cluster
+    build(first, "unseen:1", "old")
+    assert run_printing(first, builder, "unseen:1") == "old"
+    saved = builder.state / "tags.json"
+    wait_until(lambda: saved.exists() and "unseen:1" in saved.read_text())
+    builder.kill_hard()
+    try:
+        build(builder.direct, "unseen:1", "new")
+    finally:
+        builder.start()
+        await_agreement(cluster, 60)
+    wait_until(lambda: layers_through(first, "unseen:1") == layers(builder, "unseen:1"), 30)
+    assert [run_printing(other, each, "unseen:1") for each in cluster] == ["new"] * 3

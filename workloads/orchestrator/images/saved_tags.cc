@@ -1,5 +1,6 @@
 #include "workloads/orchestrator/images/saved_tags.h"
 
+#include <algorithm>
 #include <fstream>
 #include <set>
 #include <sstream>
@@ -8,9 +9,17 @@
 #include "base/json.h"
 #include "base/offload.h"
 #include "base/private_file.h"
+#include "base/wall_clock.h"
 #include "docker/built_image.h"
 
 namespace orchestrator {
+namespace {
+
+bool isEarlier(const catalog::TagMeaning& one, const catalog::TagMeaning& other) {
+  return std::tie(one.serial, one.writer) < std::tie(other.serial, other.writer);
+}
+
+}  // namespace
 
 SavedTags::SavedTags(catalog::Context& c, const std::string& stateDir)
     : c_(c),
@@ -23,7 +32,9 @@ SavedTags::SavedTags(catalog::Context& c, const std::string& stateDir)
   const rapidjson::Document json = base::parseJson(written_);
   clusterId_ = base::text(json, "Cluster");
   for (const auto& [name, record] : base::textMap(json, "Tags")) {
-    if (const auto meaning = catalog::parseTagRecord(record)) saved_[name] = *meaning;
+    const std::string image(base::text(base::child(json, "Images"), name.c_str()));
+    const std::optional<catalog::TagMeaning> meaning = catalog::parseTagRecord(record);
+    if (meaning && !image.empty()) saved_[name] = {*meaning, image, true};
   }
   const auto wakeForOurs = [this](const auto& record) {
     if (record.owner == c_.nodes.self()) controller_.wake();
@@ -45,14 +56,27 @@ void SavedTags::update(const std::string& name) {
     return meaning.image == ours ||
            (!meaning.content.empty() && meaning.content == tags.copies().contentOf(ours));
   };
-  const std::optional<catalog::TagMeaning> told = tags.told(name);
-  const auto saved = saved_.find(name);
-  if (saved != saved_.end() && isOurs(saved->second) &&
-      (!told || std::tie(told->serial, told->writer) <
-                    std::tie(saved->second.serial, saved->second.writer))) {
-    c_.records.put(std::string(catalog::tagRecords) + name, catalog::tagRecord(saved->second));
-  } else if (told && isOurs(*told)) {
-    saved_[name] = *told;
+  std::optional<catalog::TagMeaning> last = tags.told(name);
+  // A later record means that another node has moved the tag since.
+  if (const auto found = saved_.find(name);
+      found != saved_.end() && (!last || !isEarlier(found->second.meaning, *last))) {
+    const Saved& before = found->second;
+    const std::string content = tags.copies().contentOf(ours);  // empty if its load was cut short
+    std::optional<catalog::TagMeaning> own;
+    if (isOurs(before.meaning)) {
+      own = before.meaning;
+    } else if (before.isFromFile && ours != before.image && !content.empty()) {
+      const auto now = static_cast<uint64_t>(base::unixTime<base::milliseconds>());
+      own = {ours, std::max(before.meaning.serial + 1, now), c_.nodes.self(), content};
+    }
+    // The publisher may overwrite it with the record that it had read before, so each pass checks.
+    if (own && (!last || isEarlier(*last, *own))) {
+      c_.records.put(std::string(catalog::tagRecords) + name, catalog::tagRecord(*own));
+      last = std::move(own);
+    }
+  }
+  if (last) {
+    saved_[name] = {*last, ours};
   } else {
     saved_.erase(name);
   }
@@ -61,7 +85,9 @@ void SavedTags::update(const std::string& name) {
 std::string SavedTags::encode() const {
   base::JsonWriter json;
   json.object().member("Cluster", clusterId_).object("Tags");
-  for (const auto& [name, meaning] : saved_) json.member(name, catalog::tagRecord(meaning));
+  for (const auto& [name, each] : saved_) json.member(name, catalog::tagRecord(each.meaning));
+  json.endObject().object("Images");
+  for (const auto& [name, each] : saved_) json.member(name, each.image);
   return json.endObject().endObject().text();
 }
 

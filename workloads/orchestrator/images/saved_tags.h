@@ -1,8 +1,8 @@
 #pragma once
 
-// Stores the records of the tags whose current image this node has, and publishes them again after
-// a restart. A node that was down when a tag moved still has the earlier record, which would
-// otherwise decide.
+// Stores what this node's tags mean, and which images they name here. After a restart, it publishes
+// those records again, because a node that was down when a tag moved still has the earlier one. It
+// also publishes the tags that have moved on the engine meanwhile.
 
 #include <map>
 #include <string>
@@ -17,6 +17,11 @@ class SavedTags {
   SavedTags(catalog::Context& c, const std::string& stateDir);
 
  private:
+  struct Saved {
+    catalog::TagMeaning meaning;
+    std::string image;  // under the tag on our engine
+    bool isFromFile = false;
+  };
   base::Task<> reconcile();
   void update(const std::string& name);
   std::string encode() const;
@@ -24,7 +29,7 @@ class SavedTags {
   catalog::Context& c_;
   const std::string path_;
   std::string clusterId_, written_;
-  std::map<std::string, catalog::TagMeaning> saved_;
+  std::map<std::string, Saved> saved_;
   catalog::Controller controller_;
 };
 
