@@ -404,19 +404,20 @@ def test_a_failed_update_does_not_make_compose_downgrade_another_service(cluster
         compose(one, "--profile=later", "down")
 
 
-def test_the_watch_waits_while_a_task_has_no_node(cluster, tmp_path):
+@pytest.mark.parametrize("availability", ["drain", "pause"])
+def test_the_watch_waits_while_a_task_has_no_node(cluster, tmp_path, availability):
     one, two, _ = cluster
-    image = f"{one.host.address}:5000/unplaced:1"
+    image = f"{one.host.address}:5000/unplaced:{availability}"
     push(one, image, "old")
     write(tmp_path, {"compose.yaml": f"""services:
   web: {{image: '{image}', init: true, command: sleep 1d, labels: [io.drover.image.watch=1s],
          deploy: {{update_config: {{monitor: 1ms}}, placement: {{constraints: [node.hostname=={two.name}]}}}}}}"""})
     try:
         plugin.run(one, "stack", "deploy", "app", cwd=tmp_path, timeout=180)
-        one.docker("node", "update", "--availability=drain", two.name)
-        wait_until(lambda: "no suitable node" in one.docker("service", "ps", "--no-trunc", "app_web"), 60)
+        one.docker("node", "update", f"--availability={availability}", two.name)
         push(one, image, "new")
-        wait_until(lambda: any("app_web has no node that is up" in each.log() for each in cluster), 60)
+        wait_until(lambda: any(each.get("image") == image and "app_web has no node" in each.get("reason", "")
+                               for node in cluster for each in node.log_records()), 60)
         assert stack(one, "app")["Revision"] == 1
         one.docker("node", "update", "--availability=active", two.name)
         wait_until(lambda: [stack(one, "app")[each] for each in ("Revision", "State")] == [2, "deployed"], 90)

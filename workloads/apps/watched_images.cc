@@ -65,18 +65,20 @@ std::string pinOfRunningImage(const Site& site, const services::Service& service
 // An update whose tasks cannot be placed says nothing about the image.
 void requireNodesForTasks(const Site& site, const Stacks& stacks,
                           const std::vector<std::string>& names) {
-  std::set<std::string> nodesUp;
-  for (const cluster::Node& node : site.context.nodes.nodes()) {
-    if (node.up) nodesUp.emplace(node.id.text());
+  std::set<std::string> usable;
+  for (const cluster::NodeView& view : site.context.nodes.nodeViews()) {
+    const std::optional<cluster::Node> node = site.context.locator.node(view.id);
+    if (node && node->up && view.record.availability == "active") usable.emplace(view.id.text());
   }
   for (const std::string& name : names) {
     const services::Service* service = stacks.service(name);
     if (!service) continue;
     for (const auto& [id, task] : site.services.directory.tasksOf(service->id)) {
       const bool isUnplaced = task.node.empty() && !task.error.empty();
-      const bool isAway = task.slot != 0 && !task.node.empty() && !nodesUp.contains(task.node);
+      const bool isAway = task.slot != 0 && !task.node.empty() && !usable.contains(task.node);
       if (isLive(task) && (isUnplaced || isAway))
-        throw base::ApiError(503, "a task of service " + name + " has no node that is up");
+        throw base::ApiError(503,
+                             "a task of service " + name + " has no node that is up and active");
     }
   }
 }
