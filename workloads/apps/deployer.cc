@@ -4,6 +4,7 @@
 
 #include "base/wall_clock.h"
 #include "workloads/apps/model/data_changes.h"
+#include "workloads/apps/model/stopping.h"
 #include "workloads/apps/sources.h"
 #include "workloads/services/plan/unplaced.h"
 
@@ -75,7 +76,7 @@ std::optional<Deployer::Step> Deployer::stepWhileConverging(const Stack& stack) 
       freesResources |= each->asked.reserve != labels::Resources();
     }
   }
-  if (kept.empty()) return Step{{true, "its services were removed"}};
+  if (kept.empty()) return Step{{true, servicesRemovedError}};
   // A new leader does not know when a service was last ready, so the deadlines start again.
   Stacks::ReadyTimes& lastReady = lastReady_[stack.name];
   for (const services::Service* each : kept)

@@ -121,7 +121,9 @@ base::Task<> GitSync::syncNewCommit(std::string name) {
   const Stack stack = stacks_.copyOf(name);
   auto services = stacks_.services(name);
   // A push does not undo `stack stop` or `docker stack rm`.
-  const bool isRemoved = services.empty() && stack.git && stack.current().error.empty();
+  const bool isRemoved =
+      services.empty() && stack.git &&
+      (stack.current().error.empty() || stack.current().error == servicesRemovedError);
   if (!stack.git || isRemoved ||
       std::ranges::any_of(services[name], [](const auto* each) { return isStopped(each->spec); }))
     co_return;

@@ -14,4 +14,7 @@ bool wantsTasks(const std::string& spec);
 std::string stoppedSpec(const std::string& spec);
 std::string startedSpec(const std::string& spec);
 
+// The error of a revision that `docker stack rm` has ended.
+inline constexpr const char* servicesRemovedError = "its services were removed";
+
 }  // namespace apps
