@@ -60,9 +60,10 @@ def await_preview(node, state):
 def test_a_preview_follows_its_branch_and_goes_with_it(cluster, git):
     one, two, _ = cluster
     run_in(one, "shop_app", "touch /data/orders")
-    plugin.run(two, "stack", "preview", "enable", "shop", "--branches=preview/*", "--set=HOST={name}.example")
     git.git("shop", "checkout", "-b", "preview/Blue_Button")
     git.commit("shop", site("blue"))
+    # A listing before that commit would build production's files into the preview's cache.
+    plugin.run(two, "stack", "preview", "enable", "shop", "--branches=preview/*", "--set=HOST={name}.example")
     preview = await_preview(two, "deployed")
     host, name = preview["Name"] + ".example", preview["Stack"]
     wait_until(lambda: answering(two, host) == "blue", 30, what="the preview's host name")
