@@ -8,7 +8,6 @@
 #include "docker/built_image.h"
 #include "docker/image_content.h"
 #include "workloads/apps/model/json_edit.h"
-#include "workloads/orchestrator/images/image_source.h"
 
 namespace apps {
 
