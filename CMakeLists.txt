@@ -111,6 +111,7 @@ pkg_check_modules(SIGNIN REQUIRED IMPORTED_TARGET libsodium libcurl>=7.85 ldap l
 find_library(CJOSE cjose REQUIRED)
 target_link_libraries(PkgConfig::SIGNIN INTERFACE ${CJOSE})
 find_package(wslay REQUIRED CONFIG)
+find_library(CCTZ cctz REQUIRED)
 
 include(precompiled_header)
 
@@ -220,7 +221,7 @@ include(pause_image)
 drover_room(docker USES base WITH drover-pause-image)
 drover_room(clients/api USES base)
 drover_room(clients/cli USES docker api WITH drover-installer OpenSSL::SSL)
-drover_room(labels USES docker WITH PkgConfig::RE2)
+drover_room(labels USES docker WITH PkgConfig::RE2 ${CCTZ})
 drover_room(workloads/apps/templates USES labels WITH PkgConfig::RE2 PkgConfig::TOML OpenSSL::SSL)
 drover_room(cluster USES base wire WITH OpenSSL::SSL PkgConfig::SQLITE WITHOUT catalog
             LAYERS . transport "membership state claims objects" ca agent)

@@ -15,9 +15,11 @@ constexpr int64_t secondsPerDay = 86'400;
 constexpr int64_t calendarEnd = 253'402'300'800;
 
 constexpr std::pair<std::string_view, std::string_view> scheduleAliases[] = {
-    {"hourly", "1h"},         {"daily", "1d"},         {"weekly", "1w"},
-    {"@hourly", "0 * * * *"}, {"@daily", "0 0 * * *"}, {"@weekly", "0 0 * * 0"},
-    {"@monthly", "0 0 1 * *"}};
+    {"hourly", "1h"},          {"daily", "1d"},
+    {"weekly", "1w"},          {"@hourly", "0 * * * *"},
+    {"@daily", "0 0 * * *"},   {"@weekly", "0 0 * * 0"},
+    {"@monthly", "0 0 1 * *"}, {"@midnight", "0 0 * * *"},
+    {"@yearly", "0 0 1 1 *"},  {"@annually", "0 0 1 1 *"}};
 
 constexpr std::string_view cronMonths[] = {"january",   "february", "march",    "april",
                                            "may",       "june",     "july",     "august",
@@ -75,7 +77,7 @@ uint64_t cronRange(const CronField& field, std::string_view text, size_t at) {
                                        std::to_string(field.most + 1)};
   const std::string_view range = text.substr(0, slash);
   uint64_t first = field.least, last = field.most;
-  if (range != "*") {
+  if (range != "*" && range != "?") {
     const size_t dash = range.find('-');
     first = cronValue(field, range.substr(0, dash), at);
     if (dash != range.npos) {
@@ -156,25 +158,85 @@ Schedule Schedule::parse(std::string_view text) {
     return schedule;
   }
 
-  const std::vector<Part> given = cronFieldsOf(text);
-  if (given.size() != 5)
+  if (cronFieldsOf(text).size() != 5)
     throw BadValue{0, shown(text) +
                           " is not a schedule; use a duration such as 1h or 7d, five cron fields "
                           "such as \"30 2 * * *\", @hourly, @daily, @weekly, @monthly or off"};
-  schedule.minutes_ = cronBits({"minute", 0, 59}, given[0]);
-  schedule.hours_ = cronBits({"hour", 0, 23}, given[1]);
-  schedule.days_ = cronBits({"day of the month", 1, 31}, given[2]);
-  schedule.months_ = cronBits({"month", 1, 12, cronMonths}, given[3]);
-  const uint64_t weekdays = cronBits({"day of the week", 0, 7, cronWeekdays}, given[4]);
-  schedule.weekdays_ = weekdays | weekdays >> 7;  // 7 is also Sunday
-  // As in crontab(5), a field that starts with "*" counts as unrestricted, even with a step.
-  schedule.matchesEitherDay_ = !given[2].text.starts_with('*') && !given[4].text.starts_with('*');
-  if (!schedule.matchesEitherDay_ && !hasAnyDate(schedule.months_, schedule.days_))
-    throw BadValue{given[2].at, shown(text) + " never matches: none of its months has that day"};
+  schedule.readCronFields(text, false);
   return schedule;
 }
 
+Schedule Schedule::parseForJob(std::string_view text) {
+  Schedule schedule;
+  text = trimmed(text);
+  if (meansOff(text)) return schedule;
+  if (text.starts_with("CRON_TZ=") || text.starts_with("TZ=")) {
+    const size_t begin = text.find('=') + 1, end = std::min(text.find(' '), text.size());
+    schedule.zone = TimeZone::parse(text.substr(begin, end - begin));
+    text = trimmed(text.substr(end));
+  }
+  for (const auto& [alias, meaning] : scheduleAliases) {
+    if (equalIgnoringCase(text, alias)) text = meaning;
+  }
+  constexpr std::string_view every = "@every ";
+  if (const auto period =
+          parseLongDuration(text.substr(text.starts_with(every) ? every.size() : 0));
+      period && *period >= std::chrono::seconds(1)) {
+    schedule.every_ = std::chrono::floor<std::chrono::seconds>(*period);
+    return schedule;
+  }
+  const size_t count = cronFieldsOf(text).size();
+  if (count != 5 && count != 6)
+    throw BadValue{0, shown(text) +
+                          " is not a schedule; use five cron fields such as \"30 2 * * *\", six "
+                          "that start with the second, @hourly, @daily, @weekly, @monthly, "
+                          "@yearly, \"@every 90s\" or off"};
+  schedule.readCronFields(text, count == 6);
+  return schedule;
+}
+
+void Schedule::readCronFields(std::string_view text, bool hasSeconds) {
+  std::vector<Part> given = cronFieldsOf(text);
+  if (hasSeconds) {
+    seconds_ = cronBits({"second", 0, 59}, given[0]);
+    given.erase(given.begin());
+  }
+  minutes_ = cronBits({"minute", 0, 59}, given[0]);
+  hours_ = cronBits({"hour", 0, 23}, given[1]);
+  days_ = cronBits({"day of the month", 1, 31}, given[2]);
+  months_ = cronBits({"month", 1, 12, cronMonths}, given[3]);
+  const uint64_t weekdays = cronBits({"day of the week", 0, 7, cronWeekdays}, given[4]);
+  weekdays_ = weekdays | weekdays >> 7;  // 7 is also Sunday
+  // As in crontab(5), a field that starts with "*" counts as unrestricted, even with a step.
+  const auto isRestricted = [](const Part& field) { return field.text.find_first_of("*?") != 0; };
+  matchesEitherDay_ = isRestricted(given[2]) && isRestricted(given[4]);
+  if (!matchesEitherDay_ && !hasAnyDate(months_, days_))
+    throw BadValue{given[2].at, shown(text) + " never matches: none of its months has that day"};
+}
+
+// readCronFields() has checked that some day matches. The longest wait is 40 years, for February 29
+// on a given day of the week.
+int64_t Schedule::nextLocalTime(int64_t localTime) const {
+  for (std::chrono::sys_days day = dayOfTime(localTime);; day += std::chrono::days(1)) {
+    const std::chrono::year_month_day date(day);
+    const bool isDay = days_[static_cast<unsigned>(date.day())];
+    const bool isWeekday = weekdays_[std::chrono::weekday(day).c_encoding()];
+    const bool matches = matchesEitherDay_ ? isDay || isWeekday : isDay && isWeekday;
+    if (!matches || !months_[static_cast<unsigned>(date.month())]) continue;
+    const int64_t midnight = day.time_since_epoch().count() * secondsPerDay;
+    const auto first = static_cast<size_t>(std::max<int64_t>(localTime - midnight, 0) / 60);
+    for (size_t minute = first; minute < hours_.size() * 60; minute++) {
+      if (!hours_[minute / 60] || !minutes_[minute % 60]) continue;
+      for (size_t second = 0; second < seconds_.size(); second++) {
+        const int64_t run = midnight + static_cast<int64_t>(minute * 60 + second);
+        if (run > localTime && seconds_[second]) return run;
+      }
+    }
+  }
+}
+
 int64_t Schedule::nextAfter(int64_t time, uint64_t spread) const {
+  using Kind = TimeZone::Occurrence::Kind;
   if (!isOn() || time >= calendarEnd) return INT64_MAX;
   time = std::max(time, -calendarEnd);
   if (const int64_t period = every_.count(); period > 0) {
@@ -182,19 +244,18 @@ int64_t Schedule::nextAfter(int64_t time, uint64_t spread) const {
     return (floorDivide(time - offset, period) + 1) * period + offset;
   }
 
-  // parse() has checked that some day matches. The longest wait is 40 years, for February 29 on a
-  // given day of the week.
-  for (std::chrono::sys_days day = dayOfTime(time);; day += std::chrono::days(1)) {
-    const std::chrono::year_month_day date(day);
-    const bool isDay = days_[static_cast<unsigned>(date.day())];
-    const bool isWeekday = weekdays_[std::chrono::weekday(day).c_encoding()];
-    const bool matches = matchesEitherDay_ ? isDay || isWeekday : isDay && isWeekday;
-    if (!matches || !months_[static_cast<unsigned>(date.month())]) continue;
-    const int64_t midnight = day.time_since_epoch().count() * secondsPerDay;
-    for (size_t minute = 0; minute < hours_.size() * 60; minute++) {
-      const int64_t run = midnight + static_cast<int64_t>(minute) * 60;
-      if (run > time && hours_[minute / 60] && minutes_[minute % 60]) return run;
-    }
+  const bool isEveryHour = hours_.all();
+  const int64_t localTime = zone.localTime(time);
+  int64_t next = INT64_MAX;
+  // The clocks are about to go back, so earlier local times occur again.
+  if (const TimeZone::Occurrence now = zone.occurrenceOf(localTime);
+      isEveryHour && now.kind == Kind::repeated && time < now.change)
+    next = zone.occurrenceOf(nextLocalTime(zone.localTime(now.change) - 1)).second;
+  for (int64_t local = nextLocalTime(localTime);; local = nextLocalTime(local)) {
+    const TimeZone::Occurrence run = zone.occurrenceOf(local);
+    if (isEveryHour && run.kind == Kind::skipped) continue;
+    if (run.first > time) return std::min(next, run.first);
+    if (isEveryHour && run.second > time) return std::min(next, run.second);
   }
 }
 

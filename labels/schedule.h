@@ -1,7 +1,7 @@
 #pragma once
 
-// When snapshots and backups are taken, and how long they are kept. Times are seconds since 1970,
-// and calendars are in UTC. Pure.
+// When snapshots, backups and scheduled jobs are due, and how long snapshots are kept. Times are
+// seconds since 1970. Retention uses the calendar of UTC.
 
 #include <bitset>
 #include <chrono>
@@ -10,12 +10,22 @@
 #include <string_view>
 #include <vector>
 
+#include "labels/time_zone.h"
+
 namespace labels {
 
 class Schedule {
  public:
   // Accepts "off", a duration of at least 5m, or five cron fields. Throws BadValue.
   static Schedule parse(std::string_view text);
+  // For a job. It also accepts six fields that start with the second, "@every 90s", any duration
+  // from 1s, and the prefix "CRON_TZ=ZONE".
+  static Schedule parseForJob(std::string_view text);
+
+  // The zone of the cron fields. A time that daylight saving time skips is due when the clocks
+  // change, and one that it repeats is due the first time. A schedule for every hour follows the
+  // time that passes instead.
+  TimeZone zone;
 
   bool isOn() const { return every_.count() > 0 || minutes_.any(); }
   // Returns the first run after `time`, or INT64_MAX if the schedule is off. `spread` shifts the
@@ -23,8 +33,11 @@ class Schedule {
   int64_t nextAfter(int64_t time, uint64_t spread) const;
 
  private:
+  void readCronFields(std::string_view text, bool hasSeconds);
+  int64_t nextLocalTime(int64_t localTime) const;
+
   std::chrono::seconds every_{0};
-  std::bitset<60> minutes_;
+  std::bitset<60> seconds_ = 1, minutes_;
   std::bitset<24> hours_;
   std::bitset<32> days_;
   std::bitset<13> months_;
