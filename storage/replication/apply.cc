@@ -41,8 +41,28 @@ void Applier::apply(const Operation& operation) {
     if (!fd) throwErrno("open", operation.path);
     return writeAttributes(fd.get(), decodeAttributes(operation.bytes), operation.path);
   }
+  if (operation.kind == remove && !kept_.isEmpty()) {
+    removeUnlessKept(parent, name, std::string(operation.path), 0);
+    return;
+  }
   removeEntry(parent, name);
   if (operation.kind != remove) makeNode(operation);
+}
+
+// Returns whether the entry is gone.
+bool Applier::removeUnlessKept(int parent, const std::string& name, const std::string& path,
+                               size_t depth) {
+  if (kept_.matches(path)) return false;
+  bool isEmptied = true;
+  if (const base::Fd directory = openBeneath(parent, name, O_RDONLY | O_DIRECTORY);
+      directory && depth < maxDepth) {
+    for (const std::string& each : listDirectory(directory.get())) {
+      if (!removeUnlessKept(directory.get(), each, (path + "/").append(each), depth + 1))
+        isEmptied = false;
+    }
+  }
+  if (isEmptied) removeEntry(parent, name);
+  return isEmptied;
 }
 
 // An operation on a directory itself has another parent, so the cached one is never stale.

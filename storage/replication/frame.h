@@ -1,7 +1,7 @@
 #pragma once
 
 // The frames on a worker's stdin and stdout, and in its files: a type byte, a 32-bit length in
-// little-endian order, and the payload. droverd itself writes only commands.
+// little-endian order, and the payload. droverd itself writes only commands and dumps.
 
 #include <cstdint>
 #include <optional>
@@ -17,6 +17,7 @@ enum class FrameType : char {
   index = 'i',       // a compressed part of an index
   operations = 'o',  // a compressed batch of operations
   end = 'e',         // of an index or of a pass
+  data = 'd',        // droverd to a worker: a part of a dump, which `end` completes
   commit = 'm',      // sender to receiver: token, sequence number, and age in milliseconds
 };
 

@@ -24,17 +24,6 @@ constexpr int64_t zfsMagic = 0x2fc12fc1;
 constexpr std::array<int64_t, 5> stableFileSystems{EXT4_SUPER_MAGIC, XFS_SUPER_MAGIC,
                                                    BTRFS_SUPER_MAGIC, F2FS_SUPER_MAGIC, zfsMagic};
 
-std::optional<uint64_t> identityOf(const std::string& path) {
-  struct statx status {};
-  if (::statx(AT_FDCWD, path.c_str(), 0, STATX_INO | STATX_BTIME, &status) != 0) {
-    if (errno != ENOENT) throwErrno("examine", path);
-    return std::nullopt;
-  }
-  return digestOf(std::to_string(status.stx_ino) + " " + std::to_string(status.stx_btime.tv_sec) +
-                      " " + std::to_string(status.stx_btime.tv_nsec),
-                  0);
-}
-
 // Returns the directory that is mounted at `path`. The kernel follows renames, and marks a removal.
 std::string mountedDirectory(const std::string& path) {
   std::ifstream mounts("/proc/self/mountinfo");
@@ -71,6 +60,17 @@ bool hasMoved(const std::string& tree) {
 }
 
 }  // namespace
+
+std::optional<uint64_t> identityOf(const std::string& path) {
+  struct statx status {};
+  if (::statx(AT_FDCWD, path.c_str(), 0, STATX_INO | STATX_BTIME, &status) != 0) {
+    if (errno != ENOENT) throwErrno("examine", path);
+    return std::nullopt;
+  }
+  return digestOf(std::to_string(status.stx_ino) + " " + std::to_string(status.stx_btime.tv_sec) +
+                      " " + std::to_string(status.stx_btime.tv_nsec),
+                  0);
+}
 
 void rememberMount(const std::string& tree) {
   std::ofstream(firstMountPath) << mountedDirectory(tree) << "\n";

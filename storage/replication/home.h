@@ -6,6 +6,8 @@
 // The store has the file `home`, with the identities of the volume's directory and of its own. If
 // the store's differs from the one in the file, both were copied together.
 
+#include <cstdint>
+#include <optional>
 #include <string>
 
 #include "storage/replication/channel.h"
@@ -15,6 +17,8 @@ namespace replication {
 // The sender keeps the sequence number of its last commit in this file of its directory.
 inline constexpr const char* sequenceFileName = "sequence";
 
+// Returns nothing if the path does not exist.
+std::optional<uint64_t> identityOf(const std::string& path);
 // Reports "described". The identity changes if the directory is removed and created again.
 void describe(const Channel& channel, const std::string& path);
 // A worker keeps the directory that it has mounted, even if that is renamed or removed on the host.

@@ -13,6 +13,7 @@
 #include <map>
 
 #include "storage/replication/home.h"
+#include "storage/replication/locate.h"
 #include "storage/replication/receiver.h"
 #include "storage/replication/sender.h"
 #include "storage/replication/supervisor.h"
@@ -108,10 +109,11 @@ int run(const Channel& channel, const std::string& command, const Arguments& arg
                    arguments.text("index"),
                    arguments.number("verify") != 0,
                    arguments.number("minFree"),
-                   {},
+                   {.excluded = Exclusions(arguments.text("exclude"))},
                    arguments.number("estimate") != 0});
   } else if (command == "receive") {
     Replica replica = arguments.replica();
+    replica.excluded = Exclusions(arguments.text("exclude"));
     receive(channel, replica, epoch);
   } else if (command == "inspect") {
     inspect(channel, arguments);
@@ -135,6 +137,10 @@ int run(const Channel& channel, const std::string& command, const Arguments& arg
     describe(channel, arguments.text("path"));
   } else if (command == "examine") {
     examineHome(channel, arguments.tree(), arguments.text("store"));
+  } else if (command == "locate") {
+    locate(channel, arguments.text("root"), arguments.text("path"));
+  } else if (command == "create") {
+    createBelow(arguments.text("root"), arguments.text("path"));
   } else if (command == "mark") {
     markHome(arguments.tree(), arguments.text("store"));
   } else if (command == "room") {
@@ -147,10 +153,10 @@ int run(const Channel& channel, const std::string& command, const Arguments& arg
   } else if (command == "sync") {
     require(::syncfs(openDirectory(arguments.text("path")).get()), "sync the disk");
   } else if (command == "run") {
-    return supervise(
-        channel,
-        {arguments.text("store"), arguments.text("directory"), arguments.number("exclusive") != 0,
-         arguments.number("readsTree") != 0, arguments.number("minFree"), arguments.program});
+    return supervise(channel, {arguments.text("store"), arguments.text("directory"),
+                               arguments.number("exclusive") != 0,
+                               arguments.number("readsTree") != 0, arguments.number("minFree"),
+                               arguments.program, arguments.number("passesInput") != 0});
   } else {
     throw std::runtime_error("unknown command " + command + "; upgrade droverd on this node");
   }
@@ -175,6 +181,11 @@ int main(int argc, char** argv) {
     raiseFileLimit();
     // A write then fails with an error. Unlike SIG_IGN, a handler is not inherited by restic.
     std::signal(SIGPIPE, [](int) {});
+    // Its parent is restic, which passes stderr on, so it writes no status line.
+    if (argv[1] == std::string_view("feed")) {
+      feed();
+      return 0;
+    }
     const int status = run(channel, argv[1], parseArguments({argv + 2, argv + argc}));
     channel.report("exit", {{"status", static_cast<uint64_t>(status)}});
     return status;

@@ -18,7 +18,7 @@ void answerGreeting(const Channel& channel, Replica& replica) {
   replica.applyCommitted(true);
   index.token = replica.state().committed.token;
   BatchWriter unused([](std::string_view) {});
-  Scan(index, unused, {.isCapture = true}).run(replica.tree());
+  Scan(index, unused, {.isCapture = true, .excluded = replica.excluded}).run(replica.tree());
   writeIndex(channel.out, index, false);
 }
 

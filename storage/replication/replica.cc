@@ -95,7 +95,7 @@ void Replica::addBatch(std::string_view compressed) {
     requireFreeSpace(tree(), minFree_, batch.size());
     if (!direct_) {
       directLock_.emplace(store_.get(), treeLockName).lock();
-      direct_.emplace(tree());
+      direct_.emplace(tree(), excluded);
     }
     for (const Operation& each : operations) direct_->apply(each);
     return;

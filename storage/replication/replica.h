@@ -25,6 +25,9 @@ class Replica {
   // Ends any other process that has the replica open. `minFree` is a percentage of the disk.
   Replica(const std::string& store, std::string tree, uint64_t minFree);
 
+  // For a restore into a directory: what is neither compared nor removed.
+  Exclusions excluded;
+
   const ReplicaState& state() const { return state_; }
   // Throws if `epoch` is earlier than one that the replica has seen.
   void enterEpoch(uint64_t epoch);

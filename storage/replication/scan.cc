@@ -119,9 +119,11 @@ bool Scan::mergeNames(int fd, Entry& entry) {
 
 bool Scan::scanEntry(int directory, Entry& entry, size_t depth) {
   struct stat status {};
-  if (::fstatat(directory, entry.name.c_str(), &status, AT_SYMLINK_NOFOLLOW) != 0) return skip();
+  const bool isExcluded = options_.excluded.matches(path_);
+  if (!isExcluded && ::fstatat(directory, entry.name.c_str(), &status, AT_SYMLINK_NOFOLLOW) != 0)
+    return skip();
   if (S_ISREG(status.st_mode)) return scanFile(directory, entry, status);
-  if (S_ISSOCK(status.st_mode)) {
+  if (isExcluded || S_ISSOCK(status.st_mode)) {
     if (entry.type == Entry::Type::missing) return false;
     out_.add({Operation::Kind::remove, path_});
     entry = {entry.name};
@@ -227,12 +229,18 @@ bool Scan::scanOther(int directory, Entry& entry, const struct stat& status) {
   return isNew;
 }
 
+// A directory is listed again when the exclusions have changed.
+uint64_t Scan::currentStamp(const struct stat& status) const {
+  return stampOf(status) ^ (S_ISDIR(status.st_mode) ? options_.excluded.digest() << 1 : 0);
+}
+
 bool Scan::isCurrent(const Entry& entry, Entry::Type type, const struct stat& status) const {
-  return entry.type == type && !entry.inode->isSuspect && entry.inode->stamp == stampOf(status);
+  return entry.type == type && !entry.inode->isSuspect &&
+         entry.inode->stamp == currentStamp(status);
 }
 
 void Scan::remember(Inode& inode, const struct stat& status, bool isSuspect) {
-  const uint64_t stamp = stampOf(status);
+  const uint64_t stamp = currentStamp(status);
   result_.changed += inode.stamp != stamp;
   inode.stamp = stamp;
   inode.source = sourceOf(status);

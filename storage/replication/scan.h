@@ -19,6 +19,7 @@
 #include <vector>
 
 #include "base/fd.h"
+#include "storage/replication/exclusions.h"
 #include "storage/replication/file_diff.h"
 #include "storage/replication/index.h"
 #include "storage/replication/operation.h"
@@ -36,6 +37,7 @@ struct ScanOptions {
   int cloneDirectory = -1;
   uint64_t cloneFrom = 8 * 1024 * 1024;  // bytes
   std::function<int64_t()> recentSince = twoSecondsAgo;
+  Exclusions excluded = {};
 };
 
 struct ScanResult {
@@ -79,6 +81,7 @@ class Scan {
   bool scanOther(int directory, Entry& entry, const struct stat& status);
 
   bool clone(int fd, const FileDiff::Source& source, const std::shared_ptr<Inode>& inode);
+  uint64_t currentStamp(const struct stat& status) const;
   bool isCurrent(const Entry& entry, Entry::Type type, const struct stat& status) const;
   void remember(Inode& inode, const struct stat& status, bool isSuspect);
   bool skip();

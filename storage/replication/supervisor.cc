@@ -22,6 +22,7 @@ namespace {
 constexpr int checkDiskEveryMs = 200;
 constexpr int exitWithinMs = 5'000;
 constexpr int incompleteStatus = 3;  // of restic
+constexpr int passedInput = 100;     // a descriptor that restic passes on to its own command
 
 void receiveEnvironment(const Channel& channel) {
   for (std::string text; (text = expectFrame(channel.in, FrameType::command)) != "start";) {
@@ -76,6 +77,7 @@ pid_t startCommand(const SuperviseOptions& options) {
   require(child, "start", options.command.front());
   if (child > 0) return child;
   ::prctl(PR_SET_PDEATHSIG, SIGKILL);
+  if (options.passesInput) ::dup2(STDIN_FILENO, passedInput);
   ::dup2(::open("/dev/null", O_RDONLY | O_CLOEXEC), STDIN_FILENO);
   ::execv(arguments.front(), arguments.data());
   std::perror(arguments.front());
@@ -106,7 +108,9 @@ int supervise(const Channel& channel, const SuperviseOptions& options) {
   const pid_t child = startCommand(options);
   const base::Fd exited(static_cast<int>(::syscall(SYS_pidfd_open, child, 0)));
   require(exited.get(), "watch", options.command.front());
-  std::array<pollfd, 2> events{{{exited.get(), POLLIN, 0}, {channel.in, POLLIN, 0}}};
+  // The end of stdin is reported in either case.
+  const short input = options.passesInput ? 0 : POLLIN;
+  std::array<pollfd, 2> events{{{exited.get(), POLLIN, 0}, {channel.in, input, 0}}};
   try {
     while (!events[0].revents) {
       ::poll(events.data(), events.size(), checkDiskEveryMs);
@@ -124,6 +128,16 @@ int supervise(const Channel& channel, const SuperviseOptions& options) {
   if (takesSnapshot && WEXITSTATUS(status) == incompleteStatus)
     removeSnapshotsExcept(store.get(), earlier);
   return WEXITSTATUS(status);
+}
+
+void feed() {
+  constexpr int pipeBytes = 1024 * 1024;
+  for (const int each : {passedInput, STDOUT_FILENO}) ::fcntl(each, F_SETPIPE_SZ, pipeBytes);
+  for (Frame frame = nextFrame(passedInput); frame.type != FrameType::end;
+       frame = nextFrame(passedInput)) {
+    if (frame.type != FrameType::data) throwMalformed("unexpected frame");
+    writeFully(STDOUT_FILENO, frame.payload);
+  }
 }
 
 }  // namespace replication

@@ -18,6 +18,7 @@ struct SuperviseOptions {
   bool readsTree = false;    // the replica must not change meanwhile
   uint64_t minFree = 0;      // percent of the store's disk
   std::vector<std::string> command;
+  bool passesInput = false;  // to a feed() that the command starts
 };
 
 // Reports "started" once it has the locks, and returns the command's exit status.
@@ -25,5 +26,9 @@ struct SuperviseOptions {
 // The frames before the command "start" have the form NAME=VALUE. A name that starts with a slash
 // is a file, to which the value is appended.
 int supervise(const Channel& channel, const SuperviseOptions& options);
+
+// The command of restic's --stdin-from-command. It writes the frames of data that follow "start" to
+// stdout, and throws unless they end with the frame `end`. restic then saves no snapshot.
+void feed();
 
 }  // namespace replication
