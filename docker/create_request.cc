@@ -6,6 +6,7 @@
 #include "docker/create_type.h"
 #include "docker/joined_ports.h"
 #include "docker/merge_json.h"
+#include "docker/mount_source.h"
 
 namespace docker {
 namespace {
@@ -206,6 +207,19 @@ std::vector<std::string> CreateRequest::directories() const {
   }
   eachMount([&](const std::string& type, const std::string& source, Node) {
     if (type == "bind") found.push_back(source);
+  });
+  return found;
+}
+
+std::map<std::string, std::string> CreateRequest::mountTargets() const {
+  std::map<std::string, std::string> found;
+  for (const std::string& each : document_.textsOf(host(), "Binds")) {
+    if (const size_t colon = each.find(':'); colon != each.npos)
+      found[cleanSource(before(each.substr(colon + 1), ':'))] = cleanSource(each.substr(0, colon));
+  }
+  eachMount([&](const std::string& type, const std::string& source, Node mount) {
+    if ((type == "bind" || type == "volume") && !source.empty())
+      found[cleanSource(document_.textOf(mount, "Target"))] = cleanSource(source);
   });
   return found;
 }

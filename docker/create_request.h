@@ -88,6 +88,8 @@ class CreateRequest {
   NameServers nameServers() const;
   std::vector<std::string> searchDomains() const;
   std::vector<PortBinding> portBindings() const;
+  // Returns the source of each bind mount and named volume, by its clean path in the container.
+  std::map<std::string, std::string> mountTargets() const;
   std::vector<std::string> exposedPorts() const;
   bool publishesAllPorts() const;
 

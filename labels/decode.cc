@@ -1,6 +1,7 @@
 #include "labels/decode.h"
 
 #include "labels/bounds.h"
+#include "labels/cron.h"
 #include "labels/keys.h"
 #include "labels/request.h"
 #include "labels/routes.h"
@@ -42,6 +43,7 @@ class Decoder {
                      [](const auto& a, const auto& b) { return a.first < b.first; });
     for (const auto& [key, label] : known) read(*key, label->first, label->second);
     checkStorage();
+    checkCron();
   }
 
   void readEnvironment(const std::vector<std::string>& env) {
@@ -76,17 +78,23 @@ class Decoder {
           "has been rescheduled; use --restart no");
   }
 
-  void compareMounts() {
+  void compareMounts(const docker::CreateRequest& request) {
     const Policy& policy = result_.policy;
+    if (result_.problem) return;
+    const bool selectsPaths = policy.labels.contains(snapshotPathsLabel);
+    if (selectsPaths || policy.labels.contains(snapshotExcludeLabel))
+      result_.problem = problemOfSelection(policy, request.mountTargets(), result_.warnings);
     const Labels storage = storageLabelsOf(policy.labels);
-    if (storage.empty() || result_.problem) return;
+    if (storage.empty() || result_.problem || selectsPaths || policy.labels.contains(dumpLabel))
+      return;
     const std::string& label = storage.begin()->first;
     if (policy.volumes.empty())
       result_.warnings.push_back(label +
                                  ": has no effect, because the container mounts no named volume");
     if (!policy.binds.empty())
       result_.warnings.push_back(label + ": covers only named volumes, not bind mounts such as " +
-                                 shown(policy.binds.front()));
+                                 shown(policy.binds.front()) + "; select those with " +
+                                 snapshotPathsLabel);
   }
 
   // Who goes by them reads them again, of the container's spec.
@@ -103,6 +111,20 @@ class Decoder {
   }
 
  private:
+  // The labels of a task are checked together with those of its service.
+  void checkCron() {
+    if (result_.problem || result_.policy.isTask) return;
+    Labels own = result_.policy.labels;
+    if (std::erase_if(
+            own, [](const auto& each) { return each.first.starts_with(swarmCronjobPrefix); }) > 0)
+      result_.warnings.emplace_back("swarm.cronjob.*: has an effect only on a service");
+    const CronJobs cron = cronJobsOf(own);
+    result_.problem = cron.problem;
+    if (cron.ofService())
+      result_.problem = Problem{std::string(cronPrefix) + "command", 0,
+                                "is missing; only a job service runs without a command", ""};
+  }
+
   void checkStorage() {
     if (result_.problem) return;
     DecodedStorage storage = decodeContainerStorage(result_.policy);
@@ -183,7 +205,7 @@ Decoded decode(const docker::CreateRequest& request, const Defaults& defaults) {
   decoder.readEnvironment(request.env());
   decoder.compareHealthchecks(request.hasHealthcheck());
   decoder.compareFence(request.restartPolicy());
-  decoder.compareMounts();
+  decoder.compareMounts(request);
   if (defaults.balances) decoder.checkRoutes(request);
   return result;
 }

@@ -93,6 +93,12 @@ constexpr Key keyTable[] = {
      "such as `io.drover.lb.shop.host=shop.example.com`; see [load "
      "balancing](../guides/load-balancing.md).",
      readElsewhere},
+    {drover, containerLabel, "io.drover.cron.", Target::none, "`OPTION`, `NAME.OPTION`",
+     "Labels with the prefix `io.drover.cron.` run a command in the container, or a job service, "
+     "on "
+     "a schedule, such as `io.drover.cron.schedule=30 2 * * *`; see [scheduled "
+     "jobs](../guides/cron.md).",
+     readElsewhere},
     {drover, containerLabel, "io.drover.clone-of", Target::original, "container name",
      "Set by `docker drover container clone`. The clone has the routes of the original, and "
      "receives no requests until it is given a weight.",
@@ -223,9 +229,32 @@ constexpr Key keyTable[] = {
      "`move`, its named volumes move with it when its node is drained.",
      drover::readVolumes},
     {drover, containerLabel, "io.drover.snapshot.schedule", Target::none, scheduleForms,
-     "When to take snapshots of the container's writable named volumes. Cron fields are in UTC. "
-     "Default: `off`.",
+     "When to take snapshots of the container's writable named volumes, its selected paths and its "
+     "dump. Default: `off`, but `24h` for paths and dumps without a backup target.",
      readElsewhere},
+    {drover, containerLabel, "io.drover.snapshot.timezone", Target::none,
+     "name, such as `Europe/Berlin`",
+     "The time zone of the cron fields in all snapshot and backup labels. Default: `UTC`.",
+     readElsewhere},
+    {drover, containerLabel, "io.drover.snapshot.paths", Target::none,
+     "comma-separated mount points, `all`, `off`",
+     "The bind mounts whose directories get snapshots and backups. `all` selects the writable "
+     "ones, except files and system directories.",
+     readElsewhere},
+    {drover, containerLabel, "io.drover.snapshot.exclude", Target::none,
+     "comma-separated paths in the container, or names; `*` and `?` match within a name",
+     "What the snapshots of these directories leave out, and a restore leaves alone.",
+     readElsewhere},
+    {drover, containerLabel, "io.drover.snapshot.dump", Target::none,
+     "`postgres`, `mysql`, `mariadb`, `mongodb`, a command, `off`",
+     "Saves a dump of the container's database on the snapshot and backup schedules. A command "
+     "writes the dump to standard output.",
+     readElsewhere},
+    {drover, containerLabel, "io.drover.snapshot.dump-load", Target::none, hookForms,
+     "Loads a dump from standard input in a restore drill. Default: the client of the database.",
+     readElsewhere},
+    {drover, containerLabel, "io.drover.snapshot.dump-timeout", Target::none, "duration, 1s to 48h",
+     "A dump that takes longer fails. Default: 6h.", readElsewhere},
     {drover, containerLabel, "io.drover.snapshot.keep", Target::none, retentionForms,
      "How many snapshots to keep, as in `restic forget`. The newest, named and diverged snapshots "
      "never expire, and one that was taken by hand stays for at least a day. Default: "

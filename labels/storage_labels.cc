@@ -2,8 +2,9 @@
 
 #include <algorithm>
 
-#include "base/json.h"
-#include "base/json_scanner.h"
+#include "base/spelling.h"
+#include "docker/mount_source.h"
+#include "labels/command.h"
 #include "labels/expression.h"
 #include "labels/words.h"
 
@@ -11,16 +12,6 @@ namespace labels {
 namespace {
 
 constexpr uint64_t maxVolumeReplicas = 3;
-
-// `range` describes the bounds, as in "of at least 15s".
-std::chrono::milliseconds boundedDuration(
-    std::string_view value, std::string_view range, std::chrono::milliseconds least,
-    std::chrono::milliseconds most = std::chrono::milliseconds::max()) {
-  const std::optional<std::chrono::milliseconds> length = parseLongDuration(value);
-  if (!length || *length < least || *length > most)
-    throw BadValue{0, shown(value) + " is not a duration " + std::string(range)};
-  return *length;
-}
 
 std::string storageName(const Part& part, std::string_view kind) {
   const auto isAlphanumeric = [](char c) {
@@ -34,23 +25,6 @@ std::string storageName(const Part& part, std::string_view kind) {
     throw BadValue{part.at, shown(part.text) + " is not a valid " + std::string(kind) +
                                 " name; it must match [a-zA-Z0-9][a-zA-Z0-9_.-]*"};
   return std::string(part.text);
-}
-
-// As in a Dockerfile, text that is not a JSON array is a shell command, such as `[ -f x ] && y`.
-std::vector<std::string> hookCommand(std::string_view value) {
-  const std::string_view text = trimmed(value);
-  if (text.empty()) return {};
-  const bool isJson = text.starts_with('[') && base::JsonScanner(text, 2).value();
-  const rapidjson::Document json = base::parseJson(isJson ? text : "null");
-  if (!json.IsArray() && !text.starts_with("[\"") && !text.starts_with("['"))
-    return {"/bin/sh", "-c", std::string(text)};
-  std::vector<std::string> words;
-  for (const rapidjson::Value& each : base::elements(json)) {
-    if (each.IsString()) words.emplace_back(base::asText(each));
-  }
-  if (words.empty() || words[0].empty() || words.size() != base::elements(json).size())
-    throw BadValue{0, shown(text) + R"( is not a JSON array of strings, such as ["sync", "-f"])"};
-  return words;
 }
 
 void readSnapshotConsistency(std::string_view value, StorageValues& values) {
@@ -93,8 +67,88 @@ void readRestoreSource(std::string_view value, StorageValues& values) {
   values.policy.restoreVolume = std::move(volume);
 }
 
+std::vector<Part> listedPaths(std::string_view value) {
+  constexpr size_t maxPaths = 100, maxLength = 1024;
+  std::vector<Part> given;
+  // A block scalar of YAML has one on each line.
+  for (const Part& line : parts(value, '\n')) {
+    for (const Part& each : givenParts(line.text)) given.push_back({each.text, line.at + each.at});
+  }
+  if (given.size() > maxPaths) throw BadValue{0, "has more than 100 entries"};
+  for (const Part& each : given) {
+    if (each.text.size() > maxLength || hasControls(each.text))
+      throw BadValue{each.at, shown(each.text) + " is not a valid path"};
+  }
+  return given;
+}
+
+void readSelectedPaths(std::string_view value, StorageValues& values) {
+  if (meansOff(value)) return;
+  values.selection.isAll = equalIgnoringCase(trimmed(value), "all");
+  if (values.selection.isAll) return;
+  std::vector<std::string> paths;
+  for (const Part& each : listedPaths(value)) {
+    if (!each.text.starts_with('/'))
+      throw BadValue{each.at, shown(each.text) +
+                                  " is not a path in the container; use mount points such as "
+                                  "/data, or all"};
+    paths.push_back(docker::cleanSource(each.text));
+  }
+  if (paths.empty()) throw BadValue{0, "is empty; use mount points such as /data, all or off"};
+  values.selection.paths = std::move(paths);
+}
+
+void readExcludedPaths(std::string_view value, StorageValues& values) {
+  std::vector<std::string> patterns;
+  for (const Part& each : listedPaths(value)) {
+    std::string pattern = docker::cleanSource(each.text);
+    if (pattern.ends_with('/')) pattern.pop_back();
+    if (pattern.find("**") != pattern.npos || pattern.find_first_of("[\\!") != pattern.npos)
+      throw BadValue{each.at, shown(each.text) + " has a wildcard other than * and ?"};
+    if (!pattern.starts_with('/') && pattern.find('/') != pattern.npos)
+      throw BadValue{each.at, shown(each.text) +
+                                  " is neither an absolute path, such as /data/cache, nor a name, "
+                                  "such as *.log"};
+    if (pattern.find_first_not_of("/*.") == pattern.npos)
+      throw BadValue{each.at, shown(each.text) + " would exclude everything"};
+    patterns.push_back(std::move(pattern));
+  }
+  values.selection.excluded = std::move(patterns);
+}
+
+// One word without a slash is meant as a preset, so that a typo does not become a command.
+void readDump(std::string_view value, StorageValues& values) {
+  const std::string word = lowered(trimmed(value));
+  if (meansOff(word)) return;
+  if (word.find_first_of(" \t\n/[") != word.npos) {
+    values.dump.command = commandIn(value);
+    return;
+  }
+  const std::vector<std::string> presets{"postgres", "mysql", "mariadb", "mongodb"};
+  const std::string preset = word == "postgresql" ? "postgres" : word == "mongo" ? "mongodb" : word;
+  if (std::ranges::count(presets, preset) == 0)
+    throw BadValue{0,
+                   shown(value) +
+                       " is not postgres, mysql, mariadb or mongodb; write a command of one word "
+                       "with its path",
+                   base::nearest(word, presets)};
+  values.dump.preset = preset;
+}
+
 constexpr StorageKey storageKeyTable[] = {
-    {"io.drover.snapshot.schedule", StorageKey::Kind::protection,
+    {snapshotPathsLabel, StorageKey::Kind::hook, readSelectedPaths},
+    {snapshotExcludeLabel, StorageKey::Kind::hook, readExcludedPaths},
+    {dumpLabel, StorageKey::Kind::hook, readDump},
+    {"io.drover.snapshot.dump-load", StorageKey::Kind::hook,
+     [](std::string_view value, StorageValues& to) { to.dump.load = commandIn(value); }},
+    {"io.drover.snapshot.dump-timeout", StorageKey::Kind::hook,
+     [](std::string_view value, StorageValues& to) {
+       to.dump.timeout = boundedDuration(value, "from 1s to 48h", std::chrono::seconds(1),
+                                         std::chrono::hours(48));
+     }},
+    {"io.drover.snapshot.timezone", StorageKey::Kind::protection,
+     [](std::string_view value, StorageValues& to) { to.zone = TimeZone::parse(value); }},
+    {snapshotScheduleLabel, StorageKey::Kind::protection,
      [](std::string_view value, StorageValues& to) {
        to.policy.snapshots = Schedule::parse(value);
      }},
@@ -110,9 +164,9 @@ constexpr StorageKey storageKeyTable[] = {
      }},
     {"io.drover.snapshot.group", StorageKey::Kind::protection, readSnapshotGroup},
     {"io.drover.snapshot.pre", StorageKey::Kind::hook,
-     [](std::string_view value, StorageValues& to) { to.hooks.pre = hookCommand(value); }},
+     [](std::string_view value, StorageValues& to) { to.hooks.pre = commandIn(value); }},
     {"io.drover.snapshot.post", StorageKey::Kind::hook,
-     [](std::string_view value, StorageValues& to) { to.hooks.post = hookCommand(value); }},
+     [](std::string_view value, StorageValues& to) { to.hooks.post = commandIn(value); }},
     {"io.drover.snapshot.hook-timeout", StorageKey::Kind::hook,
      [](std::string_view value, StorageValues& to) {
        to.hooks.timeout = boundedDuration(value, "of at least 1s", std::chrono::seconds(1));
@@ -134,7 +188,7 @@ constexpr StorageKey storageKeyTable[] = {
     {backupDrillLabel, StorageKey::Kind::protection,
      [](std::string_view value, StorageValues& to) { to.policy.drills = Schedule::parse(value); }},
     {"io.drover.backup.drill-command", StorageKey::Kind::hook,
-     [](std::string_view value, StorageValues& to) { to.probe.command = hookCommand(value); }},
+     [](std::string_view value, StorageValues& to) { to.probe.command = commandIn(value); }},
     {"io.drover.backup.drill-timeout", StorageKey::Kind::hook,
      [](std::string_view value, StorageValues& to) {
        to.probe.timeout = boundedDuration(value, "from 1s to 24h", std::chrono::seconds(1),

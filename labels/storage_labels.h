@@ -4,6 +4,7 @@
 // Internal to this folder.
 
 #include <chrono>
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -14,7 +15,6 @@
 namespace labels {
 
 inline constexpr const char* consistencyLabel = "io.drover.snapshot.consistency";
-inline constexpr const char* backupTargetLabel = "io.drover.backup.target";
 inline constexpr const char* backupScheduleLabel = "io.drover.backup.schedule";
 inline constexpr const char* backupKeepLabel = "io.drover.backup.keep";
 inline constexpr const char* backupVerifyLabel = "io.drover.backup.verify";
@@ -27,6 +27,9 @@ struct StorageValues {
   StoragePolicy policy;
   SnapshotHooks hooks;
   DrillProbe probe;
+  PathSelection selection;
+  Dump dump;
+  TimeZone zone;
 };
 
 struct StorageKey {
@@ -47,6 +50,12 @@ const StorageKey* findStorageKey(std::string_view name);
 // Reads the key's label into `values`, if `labels` has it. A bad value leaves `values` unchanged.
 std::optional<Problem> readStorageLabel(const StorageKey& key, const Labels& labels,
                                         StorageValues& values);
+
+// Returns why the container's mounts do not fit its selection of paths. `mounts` has the source of
+// each mount point. Defined in storage_paths.cc.
+std::optional<Problem> problemOfSelection(const Policy& container,
+                                          const std::map<std::string, std::string>& mounts,
+                                          std::vector<std::string>& warnings);
 
 // Checks the storage labels of a container. Its volumes may supply further labels, so defaults are
 // neither applied nor checked. Defined in storage_policy.cc.

@@ -27,7 +27,10 @@ DecodedStorage readStatedPolicy(const Labels& labels, StorageKey::Kind ignored) 
     if (std::optional<Problem> problem = readStorageLabel(key, labels, values))
       return {{}, std::move(problem), {}};
   }
-  values.policy.moves = volumesLabelIs(labels, "move");
+  StoragePolicy& policy = values.policy;
+  policy.moves = volumesLabelIs(labels, "move");
+  for (Schedule* each : {&policy.snapshots, &policy.backups, &policy.targetChecks, &policy.drills})
+    each->zone = values.zone;
   return {std::move(values.policy), std::nullopt, {}};
 }
 
@@ -144,8 +147,7 @@ bool hasStoragePrefix(std::string_view name) {
 std::optional<Problem> problemOfVolumeLabel(const std::string& name) {
   if (const StorageKey* key = findStorageKey(name)) {
     if (key->kind != StorageKey::Kind::hook) return std::nullopt;
-    return Problem{name, 0, "is a container label; set it on the container that runs the command",
-                   ""};
+    return Problem{name, 0, "is a container label; set it on the container", ""};
   }
   const std::string lower = lowered(name);
   if (!hasStoragePrefix(lower)) return std::nullopt;
@@ -242,6 +244,20 @@ SnapshotHooks snapshotHooksOf(const Labels& labels) {
 
 DrillProbe drillProbeOf(const Labels& labels) {
   return hookValuesOf(labels).probe;
+}
+
+PathSelection pathSelectionOf(const Labels& labels) {
+  return hookValuesOf(labels).selection;
+}
+
+std::optional<Problem> problemOfExclusions(const std::string& value) {
+  StorageValues values;
+  return readStorageLabel(*findStorageKey(snapshotExcludeLabel), {{snapshotExcludeLabel, value}},
+                          values);
+}
+
+Dump dumpOf(const Labels& labels) {
+  return hookValuesOf(labels).dump;
 }
 
 }  // namespace labels

@@ -20,6 +20,11 @@ inline constexpr const char* restoreFromLabel = "io.drover.restore.from";
 inline constexpr const char* sharedVolumeLabel = "io.drover.shared";
 inline constexpr const char* replicaCountLabel = "io.drover.replica.count";
 inline constexpr const char* volumesLabel = "io.drover.volumes";
+inline constexpr const char* snapshotScheduleLabel = "io.drover.snapshot.schedule";
+inline constexpr const char* backupTargetLabel = "io.drover.backup.target";
+inline constexpr const char* snapshotPathsLabel = "io.drover.snapshot.paths";
+inline constexpr const char* snapshotExcludeLabel = "io.drover.snapshot.exclude";
+inline constexpr const char* dumpLabel = "io.drover.snapshot.dump";
 
 struct StoragePolicy {
   Schedule snapshots;
@@ -80,5 +85,26 @@ struct DrillProbe {
   std::chrono::milliseconds timeout{300'000};
 };
 DrillProbe drillProbeOf(const Labels& labels);
+
+// The bind mounts of a container that get snapshots.
+struct PathSelection {
+  bool isAll = false;              // every writable one that holds data
+  std::vector<std::string> paths;  // mount points in the container
+  // Absolute paths, or names at any depth. `*` and `?` match within a name.
+  std::vector<std::string> excluded;
+  bool isOn() const { return isAll || !paths.empty(); }
+};
+PathSelection pathSelectionOf(const Labels& labels);
+// Returns what is wrong with a value of io.drover.snapshot.exclude.
+std::optional<Problem> problemOfExclusions(const std::string& value);
+
+// What writes a container's database to standard output.
+struct Dump {
+  std::string preset;                      // such as "postgres"; empty for a command
+  std::vector<std::string> command, load;  // `load` reads a dump from standard input
+  std::chrono::milliseconds timeout = std::chrono::hours(6);
+  bool isOn() const { return !preset.empty() || !command.empty(); }
+};
+Dump dumpOf(const Labels& labels);
 
 }  // namespace labels
