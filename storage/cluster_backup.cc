@@ -52,6 +52,7 @@ void writeContainer(base::JsonWriter& json, const Site& site,
       .member("id", id)
       .member("name", facts.names.front())
       .member("created", facts.created);
+  if (!facts.binds.empty()) json.member("node", facts.owner.text());
   json.member("running", facts.running).member("spec", spec ? spec->value : "");
   if (const std::string* policy = keptRestartPolicy(site.volumes, entry))
     json.member("restartPolicy", *policy);

@@ -35,15 +35,22 @@ base::Task<> Gate::admit(std::string object, Request request) {
 }
 
 base::Task<std::vector<std::string>> Gate::volumesOf(std::string container) {
-  if (const auto* entry = site_.context.index.find(container).entry; entry && entry->second.version)
-    co_return entry->second.volumes;
-  const catalog::NodeReply reply =
-      co_await site_.context.nodeClient.inspect(catalog::NodeClient::here(), std::move(container));
-  std::vector<std::string> names;
-  const rapidjson::Document json = base::parseJson(reply.body);
-  for (const rapidjson::Value& mount : base::elements(json, "Mounts"))
-    names.emplace_back(base::text(mount, "Name"));
-  co_return names;
+  catalog::ContainerIndex::Container facts;
+  if (const auto* entry = site_.context.index.find(container).entry;
+      entry && entry->second.version) {
+    facts = entry->second;
+  } else {
+    const catalog::NodeReply reply = co_await site_.context.nodeClient.inspect(
+        catalog::NodeClient::here(), std::move(container));
+    const rapidjson::Document json = base::parseJson(reply.body);
+    facts.owner = site_.context.nodes.self();
+    for (const rapidjson::Value& mount : base::elements(json, "Mounts")) {
+      if (base::text(mount, "Type") == "bind")
+        facts.binds.emplace_back(base::text(mount, "Source"));
+      facts.volumes.emplace_back(base::text(mount, "Name"));
+    }
+  }
+  co_return namesMountedBy(site_, facts);
 }
 
 bool Gate::isBusy(const Volume& volume) const {
@@ -72,7 +79,8 @@ base::Task<> Gate::awaitVolume(std::string name) {
       co_await base::sleepFor(site_.context.loop, milliseconds(50));
       continue;
     }
-    if (volume->loss) throw base::ApiError(409, lossMessage(*volume, volume->loss->reason));
+    if (volume->loss && !volume->isDirectory())
+      throw base::ApiError(409, lossMessage(*volume, volume->loss->reason));
     if (!volume->policy.failsOver() || home != self || confirmed_.contains(volume->id)) co_return;
     const std::string doubt = "volume " + name + " may have failed over to another node: ";
     // The group's first volume is the one that a failover edits.

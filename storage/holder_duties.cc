@@ -96,7 +96,7 @@ base::Task<> HolderDuties::saveDiverged(Volume volume) {
     const bool hasRepository = co_await repository.exists();
     if (!hasRepository) co_await repository.init();
     std::unique_ptr<Exec> backup =
-        co_await repository.startBackup("/data", volume.name, snapshot, nullptr);
+        co_await repository.startBackup("/data", volume, snapshot, nullptr);
     co_await repository.finishBackup(std::move(backup));
     co_await repository.requireIntact("100%");
   }

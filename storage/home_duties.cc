@@ -144,10 +144,13 @@ void HomeDuties::reportObstacles(const Volume& volume) {
 // The first volume that is neither down nor lost acts for its group, whenever any of them is due.
 void HomeDuties::scheduleGroup(const Volume& volume) {
   if (lacksReplica(volume)) return;
+  if (volume.isDump() && isDatabaseStarting(site_, volume))
+    return controller_.wakeAfter(seconds(2));
   // The container's other volumes get their objects a moment later.
   const int64_t complete =
       volume.created + (volume.containerLabels.empty() ? groupFormsSeconds : 30);
-  if (base::unixTime() < complete && !volumesLeftOut(site_, volume).empty())
+  if (base::unixTime() < complete &&
+      (!volumesLeftOut(site_, volume).empty() || operations_.directories.isBusy()))
     return controller_.wakeAfter(seconds(1));
   const std::vector<Volume> group = snapshotGroupOf(site_, volume);
   const auto first = std::ranges::find_if(group, [this](const Volume& each) {

@@ -2,9 +2,12 @@
 
 #include "base/duration.h"
 #include "base/wall_clock.h"
+#include "cluster/catalog/unprotected.h"
+#include "docker/mount_source.h"
 #include "storage/jobs/drills.h"
 #include "storage/jobs/lost_volumes.h"
 #include "storage/jobs/volume_access.h"
+#include "storage/new_directories.h"
 #include "storage/new_volumes.h"
 #include "storage/views.h"
 
@@ -19,6 +22,24 @@ void warnOfNamesakes(const Site& site, const Volume& volume, const std::string& 
     if (other.name == volume.name && id != volume.id && other.backupId != volume.backupId)
       job.warnings.push_back("an earlier volume had the name " + volume.name +
                              " too; to restore that one, use its ID " + id);
+  }
+}
+
+void requirePolicyLabels(const labels::Labels& added, bool isDirectory) {
+  for (const auto& [key, value] : added) {
+    if (key == labels::snapshotExcludeLabel) {
+      if (!isDirectory) throw base::ApiError(400, key + " applies only to a directory");
+      if (const auto problem = labels::problemOfExclusions(value))
+        throw base::ApiError(400, problem->message());
+      continue;
+    }
+    const bool isPolicy = labels::storageLabelsOf({{key, value}}).contains(key) ||
+                          (key == labels::volumesLabel && value == "keep");
+    if (!isPolicy || key == labels::restoreFromLabel || key == labels::sharedVolumeLabel) {
+      const auto problem = labels::decodeVolumeLabels({{key, value}}).problem;
+      throw base::ApiError(
+          400, problem ? problem->message() : key + " cannot be set on an existing volume");
+    }
   }
 }
 
@@ -77,6 +98,7 @@ base::Task<std::string> HomeRequests::start(const char* kind, Run<Body> run, std
 HomeRequests::HomeRequests(Site& site, Operations& operations, Failover& failover, Jobs& jobs)
     : site_(site), operations_(operations), failover_(failover), jobs_(jobs) {
   site.peers.handle("update", std::bind_front(&HomeRequests::update, this));
+  site.peers.handle("add-directory", std::bind_front(&HomeRequests::addDirectory, this));
   site.peers.handle("adopt", std::bind_front(&HomeRequests::adopt, this));
   site.peers.handle("release", std::bind_front(&HomeRequests::release, this));
   site.peers.handle("restore-new", [this](std::string request) {
@@ -99,7 +121,40 @@ base::Task<std::string> HomeRequests::adopt(std::string request) {
   co_return "{}";
 }
 
+base::Task<std::string> HomeRequests::addDirectory(std::string request) {
+  const Forwarded<api::NewDirectory> asked(request);
+  const labels::Labels added(asked.body.labels.begin(), asked.body.labels.end());
+  requirePolicyLabels(added, true);
+  if (const auto problem = labels::decodeStorage(added).problem)
+    throw base::ApiError(400, problem->message());
+  Volume wanted;
+  wanted.home = site_.peers.self();
+  wanted.name = directoryName(site_, asked.body.path);
+  const std::string path = docker::cleanSource(asked.body.path);
+  defineDirectory(wanted, {path, path});
+  // A member learns nothing about other paths, not even whether they exist.
+  if (!asked.isAdmin) requireGrantedDirectory(site_, wanted, false);
+  const LocatedPath located = co_await locatePath(site_, path);
+  defineDirectory(wanted, located.directory);
+  if (!asked.isAdmin) {
+    requireGrantedDirectory(site_, wanted, false);
+    co_await catalog::requireUnprotected(site_.context.restrictions, containersAt(site_, wanted));
+  }
+  const Adoption::LabelSource none;
+  const std::string id = co_await operations_.directories.adopt(located, none);
+  if (!asked.isAdmin) co_await requireUnprotectedVolume(site_, id);
+  co_await changeLabels(id, added, std::vector<std::string>());
+  co_return base::encodeJson(shownVolume(site_, site_.volumes.get(id)));
+}
+
 base::Task<std::string> HomeRequests::release(std::string request) {
+  const Volume& volume = site_.volumes.get(requestedId(request));
+  // It would get a new object at once. For a dump, that is how a new series starts.
+  if (const std::string selector =
+          volume.isDirectory() ? operations_.directories.selectorOf(volume) : "";
+      !selector.empty())
+    throw base::ApiError(409, selector + " selects " + volume.name + " with " +
+                                  labels::snapshotPathsLabel + "; remove that label first");
   co_await operations_.adoption.release(requestedId(request));
   co_return "{}";
 }
@@ -107,15 +162,8 @@ base::Task<std::string> HomeRequests::release(std::string request) {
 base::Task<std::string> HomeRequests::update(std::string request) {
   const Forwarded<api::VolumeUpdate> asked(request);
   const labels::Labels added(asked.body.add.begin(), asked.body.add.end());
-  for (const auto& [key, value] : added) {
-    const bool isPolicy = labels::storageLabelsOf({{key, value}}).contains(key) ||
-                          (key == labels::volumesLabel && value == "keep");
-    if (!isPolicy || key == labels::restoreFromLabel || key == labels::sharedVolumeLabel) {
-      const auto problem = labels::decodeVolumeLabels({{key, value}}).problem;
-      throw base::ApiError(
-          400, problem ? problem->message() : key + " cannot be set on an existing volume");
-    }
-  }
+  const Volume* known = site_.volumes.named(asked.name);
+  requirePolicyLabels(added, known && known->isDirectory());
   const std::string id = co_await operations_.adoption.adopt(asked.name);
   co_await changeLabels(id, added, asked.body.remove);
   co_return base::encodeJson(shownVolume(site_, site_.volumes.get(id)));
@@ -163,13 +211,8 @@ base::Task<> HomeRequests::awaitReplica(std::string id) {
   }
 }
 
-base::Task<> HomeRequests::runSnapshot(Forwarded<api::NewSnapshot> asked, Job& job) {
-  const Snapshot kind{.id = "", .name = asked.body.name, .isManual = true};
-  const bool backsUp = asked.body.backsUp;
-  if (const Volume* known = site_.volumes.named(asked.name);
-      backsUp && known && known->policy.backupTarget.empty())
-    throw base::ApiError(409, "volume " + asked.name + " has no label io.drover.backup.target");
-  const std::string id = co_await operations_.adoption.adopt(asked.name);
+base::Task<std::string> HomeRequests::prepareSnapshot(std::string name) {
+  const std::string id = co_await operations_.adoption.adopt(std::move(name));
   const Volume volume = site_.volumes.get(id);
   if (!volume.policyError.empty() && volume.validLabels.empty())
     throw base::ApiError(409, volume.policyError);
@@ -177,6 +220,18 @@ base::Task<> HomeRequests::runSnapshot(Forwarded<api::NewSnapshot> asked, Job& j
     const labels::Labels replica{{labels::replicaCountLabel, "1"}};
     co_await changeLabels(id, replica, std::vector<std::string>());
   }
+  co_await awaitReplica(id);
+  co_return id;
+}
+
+base::Task<> HomeRequests::runSnapshot(Forwarded<api::NewSnapshot> asked, Job& job) {
+  const Snapshot kind{.id = "", .name = asked.body.name, .isManual = true};
+  const bool backsUp = asked.body.backsUp;
+  if (const Volume* known = site_.volumes.named(asked.name);
+      backsUp && known && known->policy.backupTarget.empty())
+    throw base::ApiError(409, "volume " + asked.name + " has no label io.drover.backup.target");
+  const std::string id = co_await prepareSnapshot(asked.name);
+  const Volume volume = site_.volumes.get(id);
   std::vector<Volume> group{site_.volumes.get(id)};
   if (!asked.body.isAlone) group = snapshotGroupOf(site_, group.front());
   for (Volume& each : group) {
@@ -219,6 +274,8 @@ base::Task<> HomeRequests::runRestore(Forwarded<api::VolumeRestore> asked, Job& 
     sources.front() = co_await findGroupSource(site_, volume, asked.body.snapshot,
                                                requestedTimeMs(asked.body.at), job.warnings);
   }
+  if (asked.body.toPath)
+    co_return co_await restoreToPath(site_, operations_, sources.front(), *asked.body.toPath, job);
   if (!isAlone && to.empty()) requireWholeGroup(site_, sources.front(), asked.body.snapshot);
   const Snapshot snapshot = sources.front().snapshot;
   if (!isAlone && (to.empty() || (volume.removed && to == volume.name))) {
@@ -233,6 +290,9 @@ base::Task<> HomeRequests::runRestore(Forwarded<api::VolumeRestore> asked, Job& 
   }
   for (size_t i = 1; i < sources.size() && !asked.isAdmin; i++)
     co_await requireUnprotectedVolume(site_, sources[i].volume.id);
+  for (const RestoreSource& each : sources) {
+    if (!asked.isAdmin && to.empty()) requireGrantedDirectory(site_, each.volume, true);
+  }
   if (to.empty()) co_return co_await operations_.rollbacks.rollBack(std::move(sources), job);
   co_await restoreUnderName(site_, operations_, std::move(sources), to, job);
 }
@@ -295,7 +355,7 @@ base::Task<> HomeRequests::runPromote(Forwarded<api::VolumePromotion> asked, Job
 
 base::Task<> HomeRequests::runAccept(Forwarded<api::Empty> asked, Job& job) {
   const std::string id = site_.volumes.namedOrRemoved(asked.name).id;
-  job.result = co_await acceptLost(site_, id, job.reporter());
+  job.result = co_await acceptLost(site_, id, asked.isAdmin, job.reporter());
 }
 
 }  // namespace storage

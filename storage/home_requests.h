@@ -26,6 +26,10 @@ class HomeRequests {
  public:
   HomeRequests(Site& site, Operations& operations, Failover& failover, Jobs& jobs);
 
+  // Gives a volume of this node a replica if it has no policy yet, waits for that, and returns its
+  // ID.
+  base::Task<std::string> prepareSnapshot(std::string name);
+
  private:
   // A HomeRequest with its body decoded.
   template <class Body>
@@ -43,6 +47,7 @@ class HomeRequests {
   base::Task<std::string> start(const char* kind, Run<Body> run, std::string request);
 
   base::Task<std::string> update(std::string request);
+  base::Task<std::string> addDirectory(std::string request);
   base::Task<std::string> adopt(std::string request);
   base::Task<std::string> release(std::string request);
   base::Task<> runSnapshot(Forwarded<api::NewSnapshot> asked, Job& job);

@@ -7,7 +7,7 @@
 namespace storage {
 namespace {
 
-constexpr std::chrono::seconds checkLostVolumeEvery(5);
+constexpr std::chrono::seconds checkLostVolumeEvery(5), checkLostDirectoryEvery(15);
 
 }  // namespace
 
@@ -42,6 +42,8 @@ void LossWatch::reconcile() {
 base::Task<> LossWatch::check(std::string id) {
   const std::string reason = co_await checkHome(site_, id);
   if (reason.empty()) co_return;
+  if (site_.volumes.get(id).isDirectory())
+    co_return co_await base::sleepFor(site_.context.loop, checkLostDirectoryEvery);
   // Without a quorum, the loss is not recorded yet.
   if (site_.volumes.get(id).loss) co_await stopUsersOfLost(site_, id);
   co_await base::sleepFor(site_.context.loop, checkLostVolumeEvery);

@@ -11,6 +11,7 @@
 #include "storage/oversight.h"
 #include "storage/requests.h"
 #include "storage/restarts.h"
+#include "storage/stack_snapshots.h"
 #include "storage/views.h"
 #include "workloads/hooks/module.h"
 #include "workloads/services/module.h"
@@ -48,6 +49,7 @@ struct Module {
   Failover failover{site};
   Oversight oversight{site};
   Requests requests{site, operations, failover};
+  StackSnapshots stacks{site, operations, requests.atHome()};
 };
 
 }  // namespace storage

@@ -2,6 +2,7 @@
 
 #include "base/url.h"
 #include "storage/jobs/volume_access.h"
+#include "storage/new_directories.h"
 
 namespace storage {
 namespace {
@@ -77,10 +78,17 @@ base::Task<std::string> restoreNewVolume(Site& site, Operations& operations, std
                                          Progress progress) {
   std::optional<Volume> from = decodeVolume("new", request);
   if (!from) throw base::ApiError(400, "invalid volume");
-  const std::string name = from->name;
+  const std::string name =
+      from->isDirectory() ? directoryName(site, from->directory.path) : from->name;
   const Volume* known = site.volumes.named(name);
+  const bool isNew = !known || known->backupId != from->backupId;
   bool keepsFiles = false;
-  if (!known || known->backupId != from->backupId) {
+  if (isNew && from->isDirectory()) {
+    keepsFiles = co_await placeDirectory(site, *from);
+    if (keepsFiles) from->restore.reset();
+  } else if (isNew && from->isDump()) {
+    if (known) throw base::ApiError(409, name + " already exists");
+  } else if (isNew) {
     volumes::VolumeClaims::Found found = co_await site.claims.find(name);
     found.refusal.throwIfFailed();
     if (known || !found.homes.empty())

@@ -6,6 +6,7 @@
 #include "storage/jobs/admission.h"
 #include "storage/jobs/arrivals.h"
 #include "storage/jobs/backups.h"
+#include "storage/jobs/dump_adoption.h"
 #include "storage/jobs/rollbacks.h"
 #include "storage/replica_placement.h"
 
@@ -14,23 +15,29 @@ namespace storage {
 struct Operations {
   explicit Operations(Site& site)
       : writers(site),
-        snapshots(site, writers),
+        dumps(site),
+        snapshots(site, writers, dumps),
         backups(site, snapshots),
         restores(site),
         rollbacks(site, snapshots, restores),
         adoption(site),
-        admission(site, adoption),
+        directories(site, adoption),
+        dumpAdoption(site, adoption),
+        admission(site, adoption, directories),
         moves(site, adoption, snapshots),
         arrivals(site, moves),
         replicas(site),
         clusterBackup(site) {}
 
   Writers writers;
+  Dumps dumps;
   Snapshots snapshots;
   Backups backups;
   Restores restores;
   Rollbacks rollbacks;
   Adoption adoption;
+  DirectoryAdoption directories;
+  DumpAdoption dumpAdoption;
   Admission admission;
   Moves moves;
   Arrivals arrivals;

@@ -2,7 +2,6 @@
 
 #include "base/wall_clock.h"
 #include "cluster/catalog/container_spec.h"
-#include "workloads/volumes/volume_conflicts.h"
 
 namespace storage {
 namespace {
@@ -23,7 +22,7 @@ std::string healthWarning(const Site& site, const Volume& volume) {
   if (volume.policy.syncInterval.count() == 0 ||
       volume.policy.consistency != labels::Consistency::pause)
     return {};
-  for (const auto* user : volumes::usersOn(site.context.index, self, volume.name)) {
+  for (const auto* user : recordedUsersOn(site, self, volume.name)) {
     const cluster::Record* spec =
         site.context.records.find(self, catalog::specRecordOf(user->first));
     if (!spec || !docker::CreateRequest(spec->value).hasHealthcheck()) continue;

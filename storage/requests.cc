@@ -5,11 +5,13 @@
 #include "cluster/catalog/unprotected.h"
 #include "docker/internal_objects.h"
 #include "storage/cluster_restore.h"
+#include "storage/inventory.h"
 #include "storage/jobs/exports.h"
 #include "storage/jobs/lost_volumes.h"
 #include "storage/jobs/per_node_volumes.h"
 #include "storage/jobs/users.h"
 #include "storage/jobs/volume_access.h"
+#include "storage/model/dump.h"
 #include "storage/views.h"
 
 namespace storage {
@@ -22,9 +24,26 @@ void requireVolumeName(const std::string& name) {
     throw base::ApiError(400, "\"" + name + "\" is not a valid name for a volume");
 }
 
-std::string homeRequest(const catalog::ApiRequest& request, std::string body) {
+std::string homeRequest(const catalog::ApiRequest& request, std::string name, std::string body) {
   return base::encodeJson(
-      HomeRequest{request.object, std::move(body), request.principal.isAdmin()});
+      HomeRequest{std::move(name), std::move(body), request.principal.isAdmin()});
+}
+
+void requireGroupRights(const catalog::ApiRequest& request, const api::TextMap& added,
+                        const Volume* volume) {
+  const auto group = added.find("io.drover.snapshot.group");
+  const bool joinsGroup = group != added.end() && !group->second.empty() && group->second != "off";
+  if (!request.principal.isAdmin() && joinsGroup && (!volume || volume->project.empty()))
+    throw base::ApiError(
+        403, "only an admin can add a volume to a group outside of a Compose project or stack");
+}
+
+void refuseUnlessVolume(const Site& site, const std::string& reference) {
+  const Volume* volume = site.volumes.findNamedOrRemoved(reference);
+  if (volume && volume->kind != Volume::Kind::volume)
+    throw base::ApiError(409, volume->name +
+                                  " neither moves nor fails over; see \"docker drover volume " +
+                                  (volume->isDump() ? "export\"" : "restore --help\""));
 }
 
 api::Job jobIn(const std::string& response) {
@@ -60,16 +79,29 @@ void Requests::addVolumeRoutes() {
     };
   };
   routes.add(
-      {"GET", "/drover/volumes?removed:boolean", "volume.read", viewed,
-       "Lists the volumes that have a storage policy."},
-      [this](Request request) { return shownVolumes(site_, request.query.flag("removed")); });
+      {"GET", "/drover/volumes?removed:boolean&all:boolean", "volume.read", viewed,
+       "Lists the volumes, directories and dumps that have a storage policy, and with `all` the "
+       "other data that running containers write. The other routes take a directory or a dump by "
+       "its ID."},
+      [this](Request request) {
+        const bool areRemoved = request.query.flag("removed");
+        return request.query.flag("all") && !areRemoved ? dataInventory(site_)
+                                                        : shownVolumes(site_, areRemoved);
+      });
+  routes.add<api::NewDirectory>(
+      {"POST", "/drover/directories", "volume.update", catalog::Target::inBody,
+       "Gives a directory of a node a storage policy.", maxStorageRequest},
+      std::bind_front(&Requests::addDirectory, this));
+  routes.add(
+      {"DELETE", "/drover/volumes/{name}", "volume.remove", volume,
+       "Ends the protection of a directory or a dump. Its files and its backups stay.", 0, 204},
+      std::bind_front(&Requests::remove, this));
   routes.add<api::VolumeUpdate>({"POST", "/drover/volumes/{name}/update", "volume.update", volume,
                                  "Overrides storage labels.", maxStorageRequest},
                                 std::bind_front(&Requests::update, this));
-  routes.add(
-      {"GET", "/drover/volumes/{name}/snapshots?backups:boolean", "volume.read", viewed,
-       "Lists snapshots, oldest first."},
-      [this](Request request) { return snapshots(request.object, request.query.flag("backups")); });
+  routes.add({"GET", "/drover/volumes/{name}/snapshots?backups:boolean", "volume.read", viewed,
+              "Lists snapshots, oldest first."},
+             std::bind_front(&Requests::snapshots, this));
   routes.add<api::NewSnapshot>(
       {"POST", "/drover/volumes/{name}/snapshots", "volume.snapshot", volume,
        "Starts a job that takes a snapshot of the volume and its group.", maxStorageRequest, 202},
@@ -128,6 +160,7 @@ void Requests::addBackupRoutes() {
 
 base::Task<> Requests::admit(std::string name) {
   co_await requireUnprotectedVolume(site_, name);
+  name = nameOf(name);
   const Volume* volume = site_.volumes.named(name);
   const std::vector<Volume> group =
       volume ? snapshotGroupOf(site_, *volume) : std::vector<Volume>();
@@ -150,11 +183,19 @@ base::Task<> Requests::admitCargo(std::string name) {
 
 // The first request for a volume makes it an object of the cluster.
 void Requests::requireRoom(const catalog::ApiRequest& request, bool createsVolume) const {
-  if (!request.principal.isAdmin() && (createsVolume || !site_.volumes.named(request.object)))
+  if (!request.principal.isAdmin() &&
+      (createsVolume || !site_.volumes.named(nameOf(request.object))))
     site_.services.access.requireRoom({.objects = 1});
 }
 
-base::Task<std::string> Requests::homeOf(std::string name) {
+// The name of a directory or a dump has slashes, so a request's path has its ID.
+std::string Requests::nameOf(const std::string& reference) const {
+  const Volume* volume = site_.volumes.findNamedOrRemoved(reference);
+  return volume && volume->kind != Volume::Kind::volume && !volume->removed ? volume->name
+                                                                            : reference;
+}
+
+base::Task<std::string> Requests::homeOf(std::string name, bool mayBeAnonymous) {
   if (const Volume* volume = site_.volumes.named(name)) co_return volume->home;
   const catalog::Locator::Holders holders =
       co_await site_.context.locator.holders(catalog::Kind::volume, base::encodeQueryValue(name));
@@ -169,16 +210,18 @@ base::Task<std::string> Requests::homeOf(std::string name) {
   }
   if (holders.up.size() > 1)
     throw base::ApiError(409, "several nodes have a volume that is named " + name);
-  if (isAnonymous(name))
-    throw base::ApiError(409, "an anonymous volume cannot have a storage policy");
+  if (isAnonymous(name) && !mayBeAnonymous)
+    throw base::ApiError(409, "an anonymous volume has no storage policy until you run \"" +
+                                  protectCommand(name) + "\"");
   co_return std::string(holders.up.front().id.text());
 }
 
 base::Task<std::string> Requests::callHome(const char* operation,
                                            const catalog::ApiRequest& request, std::string body) {
   requireRoom(request, false);
-  const std::string home = co_await homeOf(request.object);
-  co_return co_await site_.peers.call(home, operation, homeRequest(request, std::move(body)));
+  const std::string name = nameOf(request.object);
+  const std::string home = co_await homeOf(name, operation == std::string_view("update"));
+  co_return co_await site_.peers.call(home, operation, homeRequest(request, name, std::move(body)));
 }
 
 base::Task<api::Job> Requests::startAtHome(const char* operation,
@@ -189,32 +232,52 @@ base::Task<api::Job> Requests::startAtHome(const char* operation,
 
 base::Task<api::VolumeStatus> Requests::update(const catalog::ApiRequest& request,
                                                const api::VolumeUpdate& body) {
-  const Volume* volume = site_.volumes.named(request.object);
-  const auto group = body.add.find("io.drover.snapshot.group");
-  const bool joinsGroup =
-      group != body.add.end() && !group->second.empty() && group->second != "off";
-  if (!request.principal.isAdmin() && joinsGroup && (!volume || volume->project.empty()))
-    throw base::ApiError(
-        403, "only an admin can add a volume to a group outside of a Compose project or stack");
+  requireGroupRights(request, body.add, site_.volumes.named(nameOf(request.object)));
   const std::string status = co_await callHome("update", request, base::encodeRequest(body));
   co_return base::decodeJson<api::VolumeStatus>(base::parseJson(status));
 }
 
 base::Task<api::Job> Requests::move(const catalog::ApiRequest& request,
                                     const api::VolumeMove& body) {
+  refuseUnlessVolume(site_, request.object);
   if (!request.principal.isAdmin()) co_await admitCargo(request.object);
   co_return co_await startAtHome("move", request, base::encodeRequest(body));
 }
 
-base::Task<api::SnapshotList> Requests::snapshots(std::string name, bool withBackups) {
-  const Volume volume = site_.volumes.namedOrRemoved(name);
+base::Task<api::VolumeStatus> Requests::addDirectory(const catalog::ApiRequest& request,
+                                                     const api::NewDirectory& body) {
+  const std::string node = site_.peers.resolve(body.node);
+  requireGroupRights(request, body.labels, nullptr);
+  requireRoom(request, true);
+  const std::string status = co_await site_.peers.call(
+      node, "add-directory", homeRequest(request, body.path, base::encodeRequest(body)));
+  co_return base::decodeJson<api::VolumeStatus>(base::parseJson(status));
+}
+
+base::Task<> Requests::remove(const catalog::ApiRequest& request) {
+  const Volume& volume = site_.volumes.namedOrRemoved(request.object);
+  if (volume.removed) throw base::ApiError(404, volume.name + " is already removed");
+  if (volume.kind == Volume::Kind::volume)
+    throw base::ApiError(
+        400, volume.name + " is a volume; remove it and its data with \"docker volume rm\"");
+  co_await beforeRemove(volume.name);
+}
+
+base::Task<api::SnapshotList> Requests::snapshots(const catalog::ApiRequest& request) {
+  const Volume volume = site_.volumes.namedOrRemoved(request.object);
+  const bool withBackups = request.query.flag("backups");
   std::vector<std::string> warnings;
   const Places places = withBackups ? Places::all : Places::nodes;
   SnapshotList all;
   co_await listSnapshots(site_, volume, places, all, warnings);
   const std::vector<std::string> doubts = co_await markPartial(site_, volume, places, all);
   if (!doubts.empty()) warnings.push_back(doubts.back());
-  co_return shownSnapshots(site_, all, warnings);
+  api::SnapshotList shown = shownSnapshots(site_, all, warnings);
+  if (volume.isDump()) shown.loadCommand = loadExample(volume);
+  std::string output;
+  if (request.principal.isAdmin()) output = co_await operations_.dumps.lastErrorOutput(volume);
+  if (!output.empty()) shown.dumpOutput = std::move(output);
+  co_return shown;
 }
 
 base::Task<api::Job> Requests::restore(const catalog::ApiRequest& request,
@@ -225,8 +288,21 @@ base::Task<api::Job> Requests::restore(const catalog::ApiRequest& request,
   requestedTimeMs(body.at);
   const Volume& source = site_.volumes.namedOrRemoved(name);
   std::string node = source.home;
-  if (body.to.empty()) {
-    if (!body.node.empty()) throw base::ApiError(400, "--node needs --to");
+  if (source.isDump())
+    throw base::ApiError(
+        400, "drover does not load a dump into a database; run: " + loadExample(source));
+  if (body.toPath) {
+    if (!body.to.empty()) throw base::ApiError(400, "use either --to or --to-path");
+    if (!request.principal.isAdmin()) throw base::ApiError(403, "only an admin can use --to-path");
+    if (!body.node.empty()) node = site_.peers.resolve(body.node);
+    if (!site_.peers.find(node))
+      throw base::ApiError(
+          400, "the home of " + source.name + " has left the cluster; choose a node with --node");
+  } else if (body.to.empty()) {
+    if (!body.node.empty()) throw base::ApiError(400, "--node needs --to or --to-path");
+    if (source.removed && source.isDirectory())
+      throw base::ApiError(
+          409, source.name + " is no longer protected; restore it with --to-path or --to");
     if (source.removed)
       throw base::ApiError(409, "volume " + name + " was removed; restore it with --to " +
                                     (site_.volumes.named(source.name) ? "NEW" : source.name));
@@ -235,14 +311,15 @@ base::Task<api::Job> Requests::restore(const catalog::ApiRequest& request,
     if (!site_.peers.isUp(node)) node = site_.peers.self();
     if (!body.node.empty()) node = site_.peers.resolve(body.node);
   }
-  const std::string job =
-      co_await site_.peers.call(node, "restore", homeRequest(request, base::encodeRequest(body)));
+  const std::string job = co_await site_.peers.call(
+      node, "restore", homeRequest(request, name, base::encodeRequest(body)));
   co_return jobIn(job);
 }
 
 base::Task<api::Job> Requests::promote(const catalog::ApiRequest& request,
                                        const api::VolumePromotion& body) {
   const std::string& name = request.object;
+  refuseUnlessVolume(site_, name);
   if (!request.principal.isAdmin()) co_await admitCargo(name);
   if (!body.acceptsLoss)
     throw base::ApiError(
@@ -251,8 +328,8 @@ base::Task<api::Job> Requests::promote(const catalog::ApiRequest& request,
   if (volume.removed) throw base::ApiError(404, "no such volume: " + name);
   const bool isLost = lostInGroup(site_, volume) && site_.peers.isUp(volume.home);
   const std::string node = isLost ? volume.home : site_.peers.self();
-  const std::string job =
-      co_await site_.peers.call(node, "promote", homeRequest(request, base::encodeRequest(body)));
+  const std::string job = co_await site_.peers.call(
+      node, "promote", homeRequest(request, name, base::encodeRequest(body)));
   co_return jobIn(job);
 }
 

@@ -31,12 +31,15 @@ class Requests {
   using Export = std::function<base::Task<>(Exec::Sink sink)>;
   base::Task<Export> openExport(std::string name, std::string reference, std::string path);
 
+  HomeRequests& atHome() { return home_; }
+
  private:
   void addVolumeRoutes();
   void addBackupRoutes();
   base::Task<> admitCargo(std::string name);
   void requireRoom(const catalog::ApiRequest& request, bool createsVolume) const;
-  base::Task<std::string> homeOf(std::string name);
+  std::string nameOf(const std::string& reference) const;
+  base::Task<std::string> homeOf(std::string name, bool mayBeAnonymous = false);
   base::Task<std::string> callHome(const char* operation, const catalog::ApiRequest& request,
                                    std::string body);
   base::Task<api::Job> startAtHome(const char* operation, const catalog::ApiRequest& request,
@@ -44,7 +47,10 @@ class Requests {
   base::Task<api::VolumeStatus> update(const catalog::ApiRequest& request,
                                        const api::VolumeUpdate& body);
   base::Task<api::Job> move(const catalog::ApiRequest& request, const api::VolumeMove& body);
-  base::Task<api::SnapshotList> snapshots(std::string name, bool withBackups);
+  base::Task<api::VolumeStatus> addDirectory(const catalog::ApiRequest& request,
+                                             const api::NewDirectory& body);
+  base::Task<> remove(const catalog::ApiRequest& request);
+  base::Task<api::SnapshotList> snapshots(const catalog::ApiRequest& request);
   base::Task<api::Job> restore(const catalog::ApiRequest& request, const api::VolumeRestore& body);
   base::Task<api::Job> promote(const catalog::ApiRequest& request,
                                const api::VolumePromotion& body);

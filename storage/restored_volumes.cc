@@ -1,5 +1,7 @@
 #include "storage/restored_volumes.h"
+#include "docker/mount_source.h"
 #include "storage/jobs/groups.h"
+#include "storage/model/dump.h"
 
 namespace storage {
 namespace {
@@ -117,12 +119,21 @@ void RestoredVolumes::keepLiveVolume(const Volume& existing) {
 }
 
 base::Task<> RestoredVolumes::restoreVolume(std::string id, std::string value) {
-  const std::optional<Volume> old = decodeVolume(id, value);
+  std::optional<Volume> old = decodeVolume(id, value);
   if (old && old->removed && old->policy.backupTarget == run_.target.name &&
       !old->initializedTargets.empty())
     removed_[old->backupId] = old->name;
   if (!old || old->removed) co_return;
   run_.subject = "volume " + old->name;
+  if (old->isDirectory()) {
+    const Volume* earlier = withBackupId(site_, old->backupId);
+    const bool isHere = earlier && !earlier->removed;
+    if (isHere) homes_.emplace(old->home, earlier->home);
+    directories_.emplace_back(
+        *old, isHere ? earlier->name
+                     : site_.peers.nameOf(nodeFor(old->home)) + ":" + old->directory.path);
+    old->name = directories_.back().second;
+  }
   const Volume* existing = site_.volumes.named(old->name);
   const bool isBack = existing && existing->backupId == old->backupId;
   const std::string& target = old->policy.backupTarget;
@@ -138,6 +149,7 @@ base::Task<> RestoredVolumes::restoreVolume(std::string id, std::string value) {
     throw std::runtime_error("its backup is on target " + target +
                              "; run this command for that target too");
   }
+  if (old->isDump()) co_return co_await restoreDump(*old);
   const bool isWritten = isBack && !old->policy.isShared && !isAwaitingData(*existing);
   if (isWritten && run_.wasTakenOver) co_return keepLiveVolume(*existing);
   const bool hadKeptFiles = isWritten && existing->isExternal && existing->restoredFrom.empty();
@@ -172,6 +184,46 @@ base::Task<> RestoredVolumes::restoreVolume(std::string id, std::string value) {
   } else {
     volumes_.insert(old->name);
   }
+  const Volume* now = site_.volumes.named(old->name);
+  if (now && now->directory.mountPoint != old->directory.mountPoint)
+    run_.job.warnings.push_back(old->name + " is on the file system at " +
+                                now->directory.mountPoint + ", and was on the one at " +
+                                old->directory.mountPoint);
+}
+
+// The new database is empty, and so are its first dumps. The warning therefore names the backup.
+base::Task<> RestoredVolumes::restoreDump(Volume old) {
+  const Snapshot chosen = chooseBackup(old, run_.notAfterMs);
+  const Volume* existing = site_.volumes.named(old.name);
+  Volume dump = successorOf(old);
+  dump.initializedTargets.insert(run_.target.id);
+  const std::string node = existing ? existing->home : nodeFor(old.home);
+  co_await site_.peers.call(node, "restore-new", newVolumeRequest(dump));
+  snapshots_[old.name] = chosen.id;
+  old.name += "@" + chosen.id;
+  run_.job.warnings.push_back(
+      "a dump is not loaded automatically; unless the database has its data "
+      "from a volume or a directory, run: " +
+      loadExample(old));
+}
+
+RestoredVolumes::Binds RestoredVolumes::bindsOf(const std::vector<std::string>& sources,
+                                                const std::string& oldNode) const {
+  Binds binds;
+  for (const std::string& each : sources) {
+    const std::string source = docker::cleanSource(each);
+    bool isBack = !mayHoldUserData(source);
+    for (const auto& [old, name] : directories_) {
+      if ((!oldNode.empty() && old.home != oldNode) || overlapOf(old, source) != Overlap::inside)
+        continue;
+      const Volume* now = site_.volumes.named(name);
+      if (now && binds.node.empty()) binds.node = now->home;
+      if (failed_.contains(name) || !now) binds.missing = name;
+      isBack = isRestored(name);
+    }
+    binds.isWhole = binds.isWhole && isBack;
+  }
+  return binds;
 }
 
 // The new cluster's backups would displace the only copy of the data that was not restored.

@@ -26,6 +26,15 @@ class RestoredVolumes {
   void requireVolume(const std::string& name, bool mayStartEmpty);
   void warnOfDifferentBackups(const std::vector<std::string>& names);
 
+  // Where the protected directories behind these bind mounts of an old node are now. `oldNode` is
+  // empty if it is unknown.
+  struct Binds {
+    std::string node = {};
+    bool isWhole = true;       // no mount with data lacks its files
+    std::string missing = {};  // a protected directory that was not restored
+  };
+  Binds bindsOf(const std::vector<std::string>& sources, const std::string& oldNode) const;
+
   size_t count() const { return volumes_.size(); }
   bool hasLostVolume() const { return hasLostVolume_; }
   // Whether a container was left out because of a volume.
@@ -41,16 +50,18 @@ class RestoredVolumes {
   void warnOfOtherTimes(const std::string& name, const Snapshot& chosen);
   Snapshot chooseBackup(const Volume& old, int64_t notAfterMs) const;
   Snapshot matchingBackup(const Volume& old) const;
+  base::Task<> restoreDump(Volume old);
   std::string nodeFor(const std::string& oldHome);
   void keepLiveVolume(const Volume& existing);
   base::Task<> keepLaterBackup(std::string name, std::string restored);
 
   Site& site_;
   RestoreRun& run_;
-  std::map<std::string, std::string> homes_;      // new nodes, by old node
-  std::map<std::string, Backed> backups_;         // by backup ID
-  std::map<std::string, std::string> snapshots_;  // the chosen backups, by volume
-  std::map<std::string, std::string> removed_;    // names, by backup ID
+  std::map<std::string, std::string> homes_;                 // new nodes, by old node
+  std::map<std::string, Backed> backups_;                    // by backup ID
+  std::map<std::string, std::string> snapshots_;             // the chosen backups, by volume
+  std::map<std::string, std::string> removed_;               // names, by backup ID
+  std::vector<std::pair<Volume, std::string>> directories_;  // each old one, and its name here
   std::set<std::string> volumes_, failed_;
   std::set<std::string> restoredEarlier_;       // volumes that came from another target
   std::map<std::string, std::string> awaited_;  // the other target, by volume

@@ -31,6 +31,14 @@ base::Task<> RestoredWorkloads::restoreService(std::string id, std::string value
       if (!volumes_.isRestored(each) && !services::volumesOf(*service, task).mayStartEmpty)
         missing = each;
     }
+    const services::TaskVolumes own = services::volumesOf(*service, task);
+    const RestoredVolumes::Binds binds = volumes_.bindsOf(own.boundData, "");
+    volumes_.requireNotAwaited(binds.missing);
+    if (!binds.missing.empty()) missing = binds.missing;
+    if (binds.node.empty()) continue;
+    const bool isPinned = co_await site_.services.volumeHomes.store(
+        services::bindKeysOf(*service, task, own), binds.node);
+    if (!isPinned) throw std::runtime_error("the node of its directories could not be stored");
   }
   if (!missing.empty() && service->asked.mode == services::Mode::replicated) {
     services::ServiceSpec spec(service->spec);
@@ -38,6 +46,9 @@ base::Task<> RestoredWorkloads::restoreService(std::string id, std::string value
     services::setSpec(*service, spec);
     run_.job.warnings.push_back(run_.subject + " is scaled to 0, because its volume " + missing +
                                 " was not restored; when that has its data, " + scale);
+  } else if (service->asked.isScheduled) {
+    if (!missing.empty()) throw std::runtime_error("its volume " + missing + " was not restored");
+    service->run = {};
   } else if (services::isJob(service->asked.mode)) {
     throw std::runtime_error("it is a job, which would run again");
   }
@@ -77,6 +88,10 @@ base::Task<> RestoredWorkloads::restoreContainer(const rapidjson::Value& saved) 
   for (const std::string& each : spec.volumes())
     volumes_.requireVolume(each, order.asked.policy.losesVolumes || order.asked.policy.global);
   volumes_.warnOfDifferentBackups(spec.volumes());
+  const RestoredVolumes::Binds binds =
+      volumes_.bindsOf(spec.directories(), std::string(base::text(saved, "node")));
+  volumes_.requireNotAwaited(binds.missing);
+  if (!binds.node.empty()) order.asked.policy.node = binds.node;
   const std::string id = co_await create(order);
   containers_[std::string(base::text(saved, "id"))] = id;
   if (!base::isTrue(saved, "running")) co_return;
@@ -86,9 +101,10 @@ base::Task<> RestoredWorkloads::restoreContainer(const rapidjson::Value& saved) 
                                 each + " was not restored");
     co_return;
   }
-  if (!spec.directories().empty()) {
+  if (!spec.directories().empty() && (binds.node.empty() || !binds.isWhole)) {
     run_.job.warnings.push_back(run_.subject +
-                                " was created but not started, because it has a bind mount");
+                                " was created but not started, because it has a bind "
+                                "mount that was not restored");
     co_return;
   }
   const std::vector<Follower> created{{id, true}};

@@ -4,12 +4,15 @@
 #include "base/rfc3339.h"
 #include "base/wall_clock.h"
 #include "docker/merge_json.h"
+#include "storage/inventory.h"
+#include "storage/jobs/directory_adoption.h"
 #include "storage/jobs/groups.h"
 #include "storage/jobs/per_node_volumes.h"
 #include "storage/jobs/targets.h"
 #include "storage/model/loss.h"
 #include "storage/model/pause_record.h"
 #include "storage/model/plan.h"
+#include "storage/replication/exclusions.h"
 #include "storage/restarts.h"
 #include "workloads/orchestrator/failover/fencing.h"
 
@@ -27,6 +30,23 @@ const char* stateOf(const Site& site, const Volume& volume) {
   if (volume.restore && !blocksRestore(volume)) return "restoring";
   if (volume.loss) return "lost";
   return volume.policy.isShared ? "shared" : "ready";
+}
+
+const char* kindOf(const Volume& volume) {
+  if (volume.kind != Volume::Kind::volume) return volume.isDump() ? "dump" : "directory";
+  return isAnonymous(volume.name) ? "anonymous" : "volume";
+}
+
+void addNestedMounts(const Site& site, const Volume& volume, std::vector<std::string>& warnings) {
+  const replication::Exclusions excluded(exclusionsOf(volume));
+  const std::vector<const Volume*> others = site.volumes.directoriesOn(volume.home);
+  for (const std::string& mount : volume.directory.mounts) {
+    const auto isIt = [&](const Volume* each) { return each->directory.realPath == mount; };
+    if (!excluded.covers(pathInside(volume.directory, mount)) && std::ranges::none_of(others, isIt))
+      warnings.push_back("its snapshots lack the file system at " + mount +
+                         "; exclude that path, or run \"" +
+                         protectCommand(site.peers.nameOf(volume.home) + ":" + mount) + "\"");
+  }
 }
 
 std::string lastErrorOf(const Volume& volume, const VolumeStatus& status) {
@@ -63,9 +83,12 @@ std::vector<std::string> warningsOf(const Site& site, const Volume& volume,
   std::vector<std::string> all;
   if (volume.removed) return all;
   for (const auto& [subject, warning] : status.warnings) all.push_back(warning);
-  if (!site.peers.find(volume.home))
+  if (volume.isDirectory()) addNestedMounts(site, volume, all);
+  if (!site.peers.find(volume.home) && !volume.isDump())
     all.push_back(std::string("its home has left the cluster; use \"docker drover volume ") +
-                  (volume.isExternal ? "restore --to\"" : "promote\""));
+                  (volume.isDirectory() ? "restore --to-path\""
+                   : volume.isExternal  ? "restore --to\""
+                                        : "promote\""));
   if (site.peers.find(volume.home) && !site.peers.isUp(volume.home))
     all.push_back("its home, node " + site.peers.nameOf(volume.home) + ", is down");
   if (std::string why = whyNoTarget(site, volume.policy.backupTarget); !why.empty())
@@ -105,6 +128,9 @@ api::VolumeStatus shownVolume(const Site& site, const Volume& volume) {
   api::VolumeStatus shown;
   shown.name = volume.name;
   shown.id = volume.id;
+  shown.kind = kindOf(volume);
+  if (!volume.removed && !volume.policy.snapshots.isOn() && !volume.policy.backups.isOn())
+    shown.protect = protectCommand(volume.name);
   shown.home = site.peers.nameOf(volume.home);
   shown.epoch = volume.epoch;
   shown.state = stateOf(site, volume);
@@ -142,7 +168,7 @@ std::vector<api::VolumeStatus> shownVolumes(const Site& site, bool areRemoved) {
 
 api::SnapshotList shownSnapshots(const Site& site, const SnapshotList& snapshots,
                                  const std::vector<std::string>& warnings) {
-  api::SnapshotList list{{}, warnings};
+  api::SnapshotList list{{}, warnings, {}, {}};
   for (const Snapshot& each : snapshots) {
     std::vector<std::string> nodes = keysOf(each.onNodes);
     for (std::string& node : nodes) node = site.peers.nameOf(node);
@@ -169,6 +195,10 @@ std::vector<std::string> storageWarnings(const Site& site) {
     if (std::string error = lastErrorOf(volume, status); !error.empty()) own.push_back(error);
     for (const std::string& each : own) all.push_back("volume " + volume.name + ": " + each);
   }
+  for (const UnprotectedDirectory& each : unprotectedDirectories(site)) {
+    if (!each.isSkipped)
+      all.push_back("directory " + each.name + " has no snapshots: " + each.reason);
+  }
   return all;
 }
 
@@ -194,7 +224,7 @@ std::string whyNodeIsNeeded(const Site& site, const std::string& node) {
 
 std::string shownContainer(const Site& site, const catalog::ContainerIndex::Entry& container,
                            std::string inspection) {
-  if (container.second.volumes.empty()) return inspection;
+  if (container.second.volumes.empty() && container.second.binds.empty()) return inspection;
   if (const cluster::Record* pauses = site.context.records.find(
           container.second.owner, std::string(pauseRecords) + container.first))
     inspection = docker::maskedInspection(
@@ -242,7 +272,7 @@ std::string shownMissingVolume(const Volume& volume) {
 scheduler::ManagedVolumes managedVolumes(const Site& site) {
   scheduler::ManagedVolumes all;
   for (const auto& [id, volume] : site.volumes.all()) {
-    if (site.volumes.named(volume.name) != &volume) continue;
+    if (site.volumes.named(volume.name) != &volume || volume.kind != Volume::Kind::volume) continue;
     scheduler::ManagedVolume& managed = all[volume.name] = {
         volume.home, volume.policy.isShared,
         site.volumes.isHeld(volume) || (volume.loss && !site.volumes.handoverOf(volume)),

@@ -15,21 +15,24 @@ struct Replica {
 };
 
 struct VolumeStatus {
-  Text name, id, home, state, backupPath, removedAt, lastError;
+  Text name, id, kind, protect, home, state, backupPath, removedAt, lastError;
   Text lastSnapshot, lastBackup, lastVerify, lastBackupCheck, lastVerifiedRestore;
   uint64_t epoch = 0;
   TextMap policy;
-  Texts group, warnings;
+  Texts group, warnings, containers;
   std::vector<Replica> replicas;
   int64_t lastPauseMs = 0, lastSentBytes = 0;
   void fields(Fields& f) {
     f("Name", name)("ID", id)("Home", home)("Epoch", epoch);
-    f("State", state).oneOf("ready shared moving promoting restoring lost removed");
+    f("State", state).oneOf("ready shared moving promoting restoring lost removed unprotected");
+    f("Kind", kind).oneOf("volume anonymous directory dump");
     f("Policy", policy)("Group", group)("Replicas", replicas)("LastSnapshot", lastSnapshot);
     f("LastBackup", lastBackup)("LastVerify", lastVerify)("LastBackupCheck", lastBackupCheck);
     f("LastVerifiedRestore", lastVerifiedRestore)("BackupPath", backupPath);
     f("LastPauseMs", lastPauseMs)("LastSentBytes", lastSentBytes)("RemovedAt", removedAt);
     f("LastError", lastError)("Warnings", warnings);
+    f("Containers", containers, "With `all`: the running containers that write to it.");
+    f("Protect", protect, "The command that gives it snapshots, if it has no schedule.");
   }
 };
 
@@ -37,6 +40,16 @@ struct VolumeUpdate {
   TextMap add;
   Texts remove;
   void fields(Fields& f) { f("Add", add, "Storage labels.")("Remove", remove); }
+};
+
+struct NewDirectory {
+  Text node, path;
+  TextMap labels;
+  void fields(Fields& f) {
+    f("Node", node).required();
+    f("Path", path).required();
+    f("Labels", labels, "Storage labels.");
+  }
 };
 
 struct Snapshot {
@@ -54,7 +67,12 @@ struct Snapshot {
 struct SnapshotList {
   std::vector<Snapshot> snapshots;
   Texts warnings;
-  void fields(Fields& f) { f("Snapshots", snapshots)("Warnings", warnings); }
+  std::optional<Text> loadCommand, dumpOutput;
+  void fields(Fields& f) {
+    f("Snapshots", snapshots)("Warnings", warnings);
+    f("LoadCommand", loadCommand, "For a dump: how to load it into a database.");
+    f("DumpOutput", dumpOutput, "For admins: the end of the messages of a dump that has failed.");
+  }
 };
 
 inline constexpr const char* withoutGroup = "Leaves out the other volumes of its group.";
@@ -70,7 +88,9 @@ struct VolumeRestore {
   Text snapshot, to, node;
   RawJson at;
   bool isAlone = false;
+  std::optional<Text> toPath = {};
   void fields(Fields& f) {
+    f("ToPath", toPath, "For admins: a directory on the node that is empty or does not exist.");
     f("Snapshot", snapshot)("At", at, pointInTime);
     f("To", to, "A new volume. Without it, the volume itself is rolled back.")("Node", node);
     f("Only", isAlone, withoutGroup);

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <iostream>
+#include <sstream>
 
 #include "base/duration.h"
 #include "base/size.h"
@@ -20,20 +21,36 @@ struct SnapshotReference {
 };
 
 SnapshotReference parseSnapshotReference(const std::string& text) {
-  const size_t at = text.find('@');
-  if (at == text.npos) return {text, ""};
+  // The path of a directory can have an @ too.
+  const size_t at = text.find('/') == text.npos ? text.find('@') : text.rfind('@');
+  if (at == text.npos || (at > 0 && text.find('/', at) != text.npos)) return {text, ""};
   if (at == 0 || at + 1 == text.size())
     throw UsageError("\"" + text + "\" must have the form VOLUME@SNAPSHOT");
   return {text.substr(0, at), text.substr(at + 1)};
 }
 
-std::string volumePath(const std::string& volume, const char* action) {
+// The API takes a directory or a dump by its ID, because its name has slashes.
+std::string pathSegment(Context& context, const std::string& volume) {
   if (volume.empty()) throw UsageError("the volume's name is empty");
-  return "/drover/volumes/" + escaped(volume) + "/" + action;
+  if (volume.find('/') == volume.npos) return escaped(volume);
+  const std::string name = volume.substr(0, volume.find_last_not_of('/') + 1);
+  for (const char* list : {"/drover/volumes", "/drover/volumes?removed=1"}) {
+    const auto all = context.client.get<std::vector<api::VolumeStatus>>(list);
+    const api::VolumeStatus* last = nullptr;
+    for (const api::VolumeStatus& each : all) {
+      if (each.name == name && (!last || each.removedAt > last->removedAt)) last = &each;
+    }
+    if (last) return last->id;
+  }
+  throw std::runtime_error(volume + " has no storage policy; see \"docker drover volume ls\"");
 }
 
-std::string snapshotPath(const SnapshotReference& reference) {
-  return volumePath(reference.volume, "snapshots/") + escaped(reference.snapshot);
+std::string volumePath(Context& context, const std::string& volume, const char* action) {
+  return "/drover/volumes/" + pathSegment(context, volume) + "/" + action;
+}
+
+std::string snapshotPath(Context& context, const SnapshotReference& reference) {
+  return volumePath(context, reference.volume, "snapshots/") + escaped(reference.snapshot);
 }
 
 auto timeAgoField(std::string api::VolumeStatus::*member) {
@@ -58,8 +75,13 @@ void printVolumeWarnings(Context& context, const api::VolumeStatus& volume) {
 }
 
 int listVolumes(Context& context) {
+  // Scripts act on every name that they get.
+  const bool isForScript = context.has("quiet") || context.value("format") == "json";
+  const bool showsAll = context.has("all") || !isForScript;
   const auto all = context.client.get<std::vector<api::VolumeStatus>>(
-      context.has("removed") ? "/drover/volumes?removed=1" : "/drover/volumes");
+      context.has("removed") ? "/drover/volumes?removed=1"
+      : showsAll             ? "/drover/volumes?all=1"
+                             : "/drover/volumes");
   Columns<api::VolumeStatus> columns{
       {"NAME", &api::VolumeStatus::name, SIZE_MAX},
       {"HOME", &api::VolumeStatus::home},
@@ -74,6 +96,11 @@ int listVolumes(Context& context) {
     columns.insert(columns.begin() + 1, {"ID", &api::VolumeStatus::id, SIZE_MAX});
     columns.insert(columns.end() - 1, {"REMOVED", timeAgoField(&api::VolumeStatus::removedAt)});
   }
+  if (std::ranges::any_of(all,
+                          [](const api::VolumeStatus& each) { return !each.protect.empty(); })) {
+    columns.insert(columns.end() - 1, {"CONTAINERS", &api::VolumeStatus::containers, 30});
+    columns.insert(columns.end() - 1, {"PROTECT WITH", &api::VolumeStatus::protect, SIZE_MAX});
+  }
   printList(context, all.items(), columns);
   if (context.has("quiet") || context.has("filter") || context.value("format") == "json")
     return exitSuccess;
@@ -85,18 +112,55 @@ std::string withLabelPrefix(const std::string& key) {
   return key.starts_with("io.drover.") ? key : "io.drover." + key;
 }
 
-int updateVolume(Context& context) {
-  std::map<std::string, std::string> added;
-  for (const std::string& each : context.values("label-add")) {
+std::map<std::string, std::string> givenLabels(const Context& context, const char* option) {
+  std::map<std::string, std::string> given;
+  for (const std::string& each : context.values(option)) {
     auto [key, value] = splitPair(each);
-    added[withLabelPrefix(key)] = std::move(value);
+    given[withLabelPrefix(key)] = std::move(value);
   }
+  return given;
+}
+
+int addVolume(Context& context) {
+  const std::string& name = context.operands[0];
+  std::map<std::string, std::string> given = givenLabels(context, "label");
+  if (!given.contains("io.drover.backup.target"))
+    given.emplace("io.drover.snapshot.schedule", "24h");
+  const size_t colon = name.find(':');
+  if (name.starts_with('/') || name.starts_with('.') ||
+      (colon != name.npos && name[colon + 1] != '/'))
+    throw UsageError("name a directory as NODE:PATH, with an absolute path");
+  const auto volume =
+      colon == name.npos
+          ? context.client.post<api::VolumeStatus>(
+                volumePath(context, name, "update"),
+                base::encodeRequest(api::VolumeUpdate{given, {}}))
+          : context.client.post<api::VolumeStatus>(
+                "/drover/directories", base::encodeRequest(api::NewDirectory{
+                                           name.substr(0, colon), name.substr(colon + 1), given}));
+  printVolumeWarnings(context, volume);
+  if (!printedAsJson(context, volume.sent)) context.out << printable(volume.name) << "\n";
+  return exitSuccess;
+}
+
+int removeProtection(Context& context) {
+  const std::string path = "/drover/volumes/" + pathSegment(context, context.operands[0]);
+  confirm(context, "End the protection of " + context.operands[0] +
+                       "? Its snapshots are deleted after storage_keep_removed. Its files and its "
+                       "backups stay.");
+  context.client.call({"DELETE", path});
+  context.out << context.operands[0] << "\n";
+  return exitSuccess;
+}
+
+int updateVolume(Context& context) {
+  const std::map<std::string, std::string> added = givenLabels(context, "label-add");
   Words removed;
   for (const std::string& each : context.values("label-rm"))
     removed.push_back(withLabelPrefix(each));
   if (added.empty() && removed.empty()) throw UsageError("--label-add or --label-rm is required");
   const auto volume = context.client.post<api::VolumeStatus>(
-      volumePath(context.operands[0], "update"),
+      volumePath(context, context.operands[0], "update"),
       base::encodeRequest(api::VolumeUpdate{added, removed}));
   printVolumeWarnings(context, volume);
   if (!printedAsJson(context, volume.sent)) context.out << context.operands[0] << "\n";
@@ -105,7 +169,8 @@ int updateVolume(Context& context) {
 
 int snapshotVolume(Context& context) {
   const api::NewSnapshot asked{context.value("name"), context.has("backup"), context.has("only")};
-  return runJob(context, volumePath(context.operands[0], "snapshots"), base::encodeRequest(asked));
+  return runJob(context, volumePath(context, context.operands[0], "snapshots"),
+                base::encodeRequest(asked));
 }
 
 std::string snapshotTime(const api::Snapshot& snapshot) {
@@ -120,7 +185,7 @@ std::string snapshotProblem(const api::Snapshot& snapshot) {
 
 int listSnapshots(Context& context) {
   const auto list = context.client.get<api::SnapshotList>(volumePath(
-      context.operands[0], context.has("backups") ? "snapshots?backups=1" : "snapshots"));
+      context, context.operands[0], context.has("backups") ? "snapshots?backups=1" : "snapshots"));
   Columns<api::Snapshot> columns{
       {"ID", &api::Snapshot::id},
       {"NAME", &api::Snapshot::name},
@@ -135,6 +200,15 @@ int listSnapshots(Context& context) {
     columns.push_back({"PROBLEM", snapshotProblem});
   printList(context, list.items(list.snapshots), columns);
   printWarnings(context, list.warnings);
+  if (list.dumpOutput) {
+    context.err << "The last dump failed with these messages:\n";
+    std::istringstream lines(*list.dumpOutput);
+    for (std::string line; std::getline(lines, line);)
+      context.err << "  " << printable(line) << "\n";
+  }
+  if (list.loadCommand && !list.snapshots.empty() && !context.has("quiet") &&
+      !context.has("format"))
+    context.err << "To load the newest dump: " << printable(*list.loadCommand) << "\n";
   return exitSuccess;
 }
 
@@ -145,7 +219,7 @@ int forgetSnapshot(Context& context) {
                        (context.has("backups") ? " from every node and backup target?"
                                                : " from every node? Its backups are kept."));
   context.client.call(
-      {"DELETE", snapshotPath(reference) + (context.has("backups") ? "?backups=1" : "")});
+      {"DELETE", snapshotPath(context, reference) + (context.has("backups") ? "?backups=1" : "")});
   context.out << context.operands[0] << "\n";
   return exitSuccess;
 }
@@ -166,7 +240,7 @@ int restoreVolume(Context& context) {
   if (!snapshot.empty() && context.has("at"))
     throw UsageError("use either VOLUME@SNAPSHOT or --at, not both");
   // An unset shell variable must not turn a copy into a rollback, or select another snapshot.
-  for (const char* option : {"at", "to", "node"}) {
+  for (const char* option : {"at", "to", "to-path", "node"}) {
     if (givenText(context, option) == "")
       throw UsageError(std::string("--") + option + " is empty");
   }
@@ -176,13 +250,14 @@ int restoreVolume(Context& context) {
                            {},
                            context.has("only")};
   if (context.has("at")) asked.at.text = base::encodeJson(context.value("at"));
-  if (!context.has("to")) {
+  asked.toPath = givenText(context, "to-path");
+  if (!context.has("to") && !context.has("to-path")) {
     std::string source = snapshot.empty() ? "its latest snapshot" : "snapshot " + snapshot;
     if (context.has("at")) source += " as of " + context.value("at");
     confirm(context, "Replace the content of " + rolledBackVolumes(context, volume) + " with " +
                          source + "? The current content is saved in a snapshot first.");
   }
-  return runJob(context, volumePath(volume, "restore"), base::encodeRequest(asked));
+  return runJob(context, volumePath(context, volume, "restore"), base::encodeRequest(asked));
 }
 
 int exportVolume(Context& context) {
@@ -190,7 +265,7 @@ int exportVolume(Context& context) {
   if (reference.snapshot.empty()) reference.snapshot = "latest";
   if (&context.out == &std::cout && ::isatty(STDOUT_FILENO))
     throw std::runtime_error("cannot write an archive to a terminal; redirect the output");
-  std::string target = snapshotPath(reference) + "/archive";
+  std::string target = snapshotPath(context, reference) + "/archive";
   if (context.operands.size() > 1) target += "?path=" + escaped(context.operands[1]);
   bool hasStarted = false;
   try {
@@ -207,12 +282,12 @@ int exportVolume(Context& context) {
 }
 
 int verifyVolume(Context& context) {
-  const std::string path = volumePath(context.operands[0], "verify");
+  const std::string path = volumePath(context, context.operands[0], "verify");
   return runJob(context, path, base::encodeRequest(api::VolumeVerification{context.has("drill")}));
 }
 
 int acceptVolume(Context& context) {
-  const std::string path = volumePath(context.operands[0], "accept");
+  const std::string path = volumePath(context, context.operands[0], "accept");
   confirm(context, "Continue volume " + context.operands[0] +
                        " with the files that its node has now, even if there are none? Its replica "
                        "is saved in a snapshot first.");
@@ -221,7 +296,8 @@ int acceptVolume(Context& context) {
 
 int moveVolume(Context& context) {
   const api::VolumeMove asked{context.operands[1]};
-  return runJob(context, volumePath(context.operands[0], "move"), base::encodeRequest(asked));
+  return runJob(context, volumePath(context, context.operands[0], "move"),
+                base::encodeRequest(asked));
 }
 
 int promoteReplica(Context& context) {
@@ -230,16 +306,30 @@ int promoteReplica(Context& context) {
         "--accept-loss is required: writes since the replica's last sync are lost. \"docker drover "
         "volume ls\" shows the age of each replica");
   const api::VolumePromotion asked{.node = context.value("node"), .acceptsLoss = true};
-  return runJob(context, volumePath(context.operands[0], "promote"), base::encodeRequest(asked));
+  return runJob(context, volumePath(context, context.operands[0], "promote"),
+                base::encodeRequest(asked));
 }
 
 }  // namespace
 
 Commands volumeCommands() {
   return {
-      {"volume ls", "", "List the volumes that have a storage policy or snapshots",
+      {"volume add",
+       "VOLUME|NODE:PATH",
+       "Give a volume or a directory of a node daily snapshots",
+       {formatOption,
+        {"-l,--label", "KEY=VALUE", "Set a storage label; the prefix io.drover. is optional",
+         true}},
+       addVolume},
+      {"volume rm",
+       "NODE:PATH|DUMP",
+       "End the protection of a directory or a dump",
+       {forceOption},
+       removeProtection},
+      {"volume ls", "", "List volumes, directories and dumps, and how they are protected",
        listOptions(
-           {{"--removed", "", "List removed volumes that still have snapshots or backups"}}),
+           {{"-a,--all", "", "Include unprotected data with --quiet or --format json too"},
+            {"--removed", "", "List removed volumes that still have snapshots or backups"}}),
        listVolumes},
       {"volume update",
        "VOLUME",
@@ -268,11 +358,13 @@ Commands volumeCommands() {
             forceOption,
             {"--node", "NODE", "Node on which to restore"},
             {"--only", "", "Leave the other volumes of its group unchanged"},
-            {"--to", "NAME", "Create this volume, and leave the original unchanged"}}),
+            {"--to", "NAME", "Create this volume, and leave the original unchanged"},
+            {"--to-path", "PATH", "Restore into this empty or missing directory of the node"}}),
        restoreVolume},
       {"volume export",
        "VOLUME[@SNAPSHOT] [PATH]",
-       "Write a snapshot, or a path relative to the volume's root, to stdout as a tar archive",
+       "Write a snapshot, or a path relative to the volume's root, to stdout as a tar archive, or "
+       "a dump as it is",
        {},
        exportVolume},
       {"volume verify", "VOLUME",

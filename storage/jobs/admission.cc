@@ -118,6 +118,10 @@ std::string Admission::warningFor(const labels::Policy& container) const {
 
 base::Task<base::Status> Admission::prepare(const orchestrator::CreateOrder& order) {
   if (std::string why = disagreement(order); !why.empty()) co_return base::Status(409, why);
+  if (order.asked.policy.labels.contains(labels::snapshotPathsLabel)) {
+    base::Status admitted = co_await base::statusOf(directories_.admit(order));
+    if (!admitted.ok()) co_return admitted;
+  }
   const std::string body = order.request.body();
   const rapidjson::Document json =
       base::parseJson(body.find("io.drover.") == body.npos ? "{}" : body);

@@ -6,13 +6,14 @@
 #include <optional>
 #include <string>
 
-#include "storage/jobs/adoption.h"
+#include "storage/jobs/directory_adoption.h"
 
 namespace storage {
 
 class Admission : public orchestrator::VolumeProvider {
  public:
-  Admission(Site& site, Adoption& adoption) : site_(site), adoption_(adoption) {}
+  Admission(Site& site, Adoption& adoption, DirectoryAdoption& directories)
+      : site_(site), adoption_(adoption), directories_(directories) {}
 
   // Throws base::ApiError if the labels of a new volume are invalid. Returns the restore that they
   // ask for.
@@ -30,6 +31,7 @@ class Admission : public orchestrator::VolumeProvider {
 
   Site& site_;
   Adoption& adoption_;
+  DirectoryAdoption& directories_;
   std::map<std::string, Restore> pendingRestores_;  // of volumes that a create is about to make
 };
 

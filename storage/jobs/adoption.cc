@@ -6,6 +6,7 @@
 #include "docker/status_text.h"
 #include "storage/jobs/groups.h"
 #include "storage/jobs/home_check.h"
+#include "storage/jobs/host_paths.h"
 #include "storage/jobs/label_sources.h"
 #include "storage/jobs/per_node_volumes.h"
 #include "workloads/orchestrator/model/container_labels.h"
@@ -30,6 +31,16 @@ base::Task<> createEngineVolume(Site& site, std::string definition) {
   requireDone(reply, "create the volume");
 }
 
+base::Task<> provideHome(Site& site, const Volume& volume) {
+  return volume.isDirectory() ? provideDirectory(site, volume)
+                              : createEngineVolume(site, volume.definition);
+}
+
+bool Adoption::LabelSource::differsFrom(const Volume& volume) const {
+  return labels != volume.containerLabels || name != volume.labelSource ||
+         (!project.empty() && project != volume.project);
+}
+
 Adoption::Adoption(Site& site)
     : site_(site),
       chores_(site.context, controller_),
@@ -47,7 +58,7 @@ Adoption::Adoption(Site& site)
   site.context.feed.on(
       catalog::containerKind, {[consider](const auto& record) {
         const catalog::ContainerFacts& facts = record.value;
-        if (facts.volumes.empty()) return;
+        if (facts.volumes.empty() && facts.binds.empty()) return;
         consider(record.owner,
                  mentionsDrover(facts.labels) &&
                      !labels::storageLabelsOf(orchestrator::mapped(facts.labels)).empty());
@@ -67,14 +78,29 @@ void Adoption::reconcile() {
   site_.context.records.eachOfOurs(catalog::volumeKind.prefix, [&](const std::string& key,
                                                                    const auto& record) {
     const std::string& name = *names.insert(key.substr(catalog::volumeKind.prefix.size())).first;
-    if (!isAnonymous(name)) reconcileVolume(name, labelsIn(base::parseJson(record.value)));
+    if (!isAnonymous(name) || site_.volumes.named(name))
+      reconcileVolume(name, labelsIn(base::parseJson(record.value)));
   });
   std::erase_if(unusedSince_, [&](const auto& each) { return !names.contains(each.first); });
   for (const auto& [id, volume] : site_.volumes.all()) {
-    if (site_.isHome(volume) && !names.contains(volume.name) && !volume.loss &&
-        !site_.volumes.handoverOf(volume))
+    if (volume.isDirectory() && !volume.removed) reconcileDirectory(volume);
+    if (volume.kind == Volume::Kind::volume && site_.isHome(volume) &&
+        !names.contains(volume.name) && !volume.loss && !site_.volumes.handoverOf(volume))
       chores_.run("check " + volume.name, checkExists(volume), nullptr, std::chrono::seconds(5));
   }
+}
+
+void Adoption::followGroup(const Volume& volume) {
+  std::optional<std::set<std::string>> companions = writtenTogether(site_, volume);
+  if (companions && *companions != volume.companions && !site_.volumes.handoverOf(volume))
+    chores_.run("group of " + volume.name, recordCompanions(volume.id, std::move(*companions)));
+}
+
+void Adoption::reconcileDirectory(const Volume& volume) {
+  if (site_.isHome(volume)) return followGroup(volume);
+  if (!site_.peers.find(volume.home) && !volume.holders.contains(site_.peers.self()) &&
+      volume.name == directoryName(site_, volume.directory.path))
+    chores_.run("reclaim " + volume.name, reclaim(volume), nullptr, std::chrono::seconds(20));
 }
 
 void Adoption::reconcileVolume(const std::string& name, const labels::Labels& own) {
@@ -97,13 +123,9 @@ void Adoption::reconcileVolume(const std::string& name, const labels::Labels& ow
                                  : "the storage labels of " + source->overruled +
                                        " differ from those of the newer " + source->name +
                                        ", and apply only where that has none");
-    if (source &&
-        (source->labels != volume->containerLabels || source->name != volume->labelSource ||
-         (!source->project.empty() && source->project != volume->project)))
+    if (source && source->differsFrom(*volume))
       chores_.run("relabel " + name, relabel(volume->id, std::move(*source)));
-    std::optional<std::set<std::string>> companions = writtenTogether(site_, *volume);
-    if (companions && *companions != volume->companions && !site_.volumes.handoverOf(*volume))
-      chores_.run("group of " + name, recordCompanions(volume->id, std::move(*companions)));
+    followGroup(*volume);
     return;
   }
   const bool hasOwnPolicy = own.size() > own.count(labels::restoreFromLabel);
@@ -206,15 +228,24 @@ base::Task<> Adoption::adoptUnlessStale(std::string name) {
 base::Task<std::string> Adoption::adopt(std::string name, std::optional<Volume> from) {
   const base::KeyedLock::Guard lock = co_await site_.locks.acquire("adopt", name);
   if (const Volume* known = site_.volumes.named(name)) co_return known->id;
-  const std::optional<std::string> inspection = co_await site_.workers.inspectVolume(name);
-  if (!inspection) throw base::ApiError(404, "no such volume: " + name);
-  const rapidjson::Document json = base::parseJson(*inspection);
   Volume volume = from.value_or(Volume());
   volume.id = catalog::randomId();
   if (volume.backupId.empty()) volume.backupId = volume.id;
   volume.name = name;
   volume.home = site_.peers.self();
   volume.created = base::unixTime();
+  if (volume.kind == Volume::Kind::volume) co_await describe(volume);
+  co_await site_.context.store.create(storedVolumeKind, volume.id, volume, catalog::Wait::allNodes,
+                                      name);
+  site_.context.log.info("volume has a storage policy", {{"volume", name}, {"id", volume.id}});
+  co_return volume.id;
+}
+
+base::Task<> Adoption::describe(Volume& volume) {
+  const std::string& name = volume.name;
+  const std::optional<std::string> inspection = co_await site_.workers.inspectVolume(name);
+  if (!inspection) throw base::ApiError(404, "no such volume: " + name);
+  const rapidjson::Document json = base::parseJson(*inspection);
   base::JsonWriter definition;
   definition.object().member("Name", name).member("Driver", base::text(json, "Driver"));
   definition.members("DriverOpts", base::textMap(json, "Options"));
@@ -230,10 +261,6 @@ base::Task<std::string> Adoption::adopt(std::string name, std::optional<Volume> 
     volume.containerLabels = std::move(source->labels);
     volume.labelSource = std::move(source->name);
   }
-  co_await site_.context.store.create(storedVolumeKind, volume.id, volume, catalog::Wait::allNodes,
-                                      name);
-  site_.context.log.info("volume has a storage policy", {{"volume", name}, {"id", volume.id}});
-  co_return volume.id;
 }
 
 // A host that leaves and joins again has the same volumes under a new node ID.
@@ -278,7 +305,8 @@ base::Task<> Adoption::release(std::string id) {
   if (site_.volumes.handoverOf(volume) && site_.peers.find(volume.home))
     throw base::ApiError(409, "remove " + volume.name + ": the volume is being moved");
   const std::vector<Volume> alone{volume};
-  const std::vector<User> users = co_await usersOf(site_, alone);
+  std::vector<User> users;
+  if (volume.kind == Volume::Kind::volume) users = co_await usersOf(site_, alone);
   if (!users.empty())
     throw base::ApiError(
         409, "remove " + volume.name + ": volume is in use - [" + users.front().id + "]");

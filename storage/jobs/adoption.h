@@ -18,24 +18,29 @@ class Adoption {
   explicit Adoption(Site& site);
 
   // Gives a volume of this engine its object, unless it has one, and returns its ID. `from` has the
-  // fields that do not come from the engine.
+  // fields that do not come from the engine, which are all for a directory or a dump.
   base::Task<std::string> adopt(std::string name, std::optional<Volume> from = std::nullopt);
   // Lets go of a volume that a client is about to remove. Throws base::ApiError.
   base::Task<> release(std::string id);
 
- private:
   struct LabelSource {
     labels::Labels labels;
     std::string name, project;
     std::string overruled = {};  // another source, whose labels differ
+    bool differsFrom(const Volume& volume) const;
   };
+  base::Task<> relabel(std::string id, LabelSource source);
+
+ private:
+  base::Task<> describe(Volume& volume);
+  void followGroup(const Volume& volume);
+  void reconcileDirectory(const Volume& volume);
   void reconcile();
   void reconcileVolume(const std::string& name, const labels::Labels& own);
   std::optional<LabelSource> containerLabelsOf(const std::string& name, const Volume* volume) const;
   base::Task<> adoptUnlessStale(std::string name);
   base::Task<> reclaim(Volume volume);
   base::Task<> noteReturnedCopy(Volume volume);
-  base::Task<> relabel(std::string id, LabelSource source);
   base::Task<> recordCompanions(std::string id, std::set<std::string> companions);
   base::Task<> checkExists(Volume volume);
   base::Task<> releaseShared(Volume volume);
@@ -49,5 +54,7 @@ class Adoption {
 
 // Creates the volume on this engine as it was first created, unless it exists.
 base::Task<> createEngineVolume(Site& site, std::string definition);
+// The same for a volume or a directory that a restore is about to write.
+base::Task<> provideHome(Site& site, const Volume& volume);
 
 }  // namespace storage

@@ -47,7 +47,7 @@ base::Task<> requireSameDirectory(Site& site, Volume volume, std::string path) {
 base::Task<> releaseReplacedDirectory(Site& site, Volume volume) {
   const rapidjson::Document definition = base::parseJson(volume.definition);
   const std::string path(services::boundPathOf(base::child(definition, "DriverOpts")));
-  if (!path.starts_with('/') || !site.isHome(volume)) co_return;
+  if (!path.starts_with('/') || !site.isHome(volume) || volume.isDirectory()) co_return;
   const std::string difference = co_await errorOf(requireSameDirectory(site, volume, path));
   if (difference.empty()) co_return;
   site.context.log.info("mounting the directory of a volume again",

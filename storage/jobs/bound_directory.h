@@ -8,7 +8,8 @@
 namespace storage {
 
 // Ends the worker's mount if the volume's path now leads to another directory, so that the next
-// container gets that one. Does nothing for other volumes.
+// container gets that one. Does nothing for other volumes; checkHome() follows a protected
+// directory.
 base::Task<> releaseReplacedDirectory(Site& site, Volume volume);
 
 }  // namespace storage

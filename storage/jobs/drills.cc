@@ -3,8 +3,10 @@
 #include "base/duration.h"
 #include "base/scope_guard.h"
 #include "base/wall_clock.h"
+#include "storage/jobs/dumps.h"
 #include "storage/jobs/groups.h"
 #include "storage/model/drill.h"
+#include "storage/model/dump.h"
 
 namespace storage {
 namespace {
@@ -18,6 +20,7 @@ class Drill {
 
   base::Task<std::string> run() {
     co_await chooseContainer();
+    chooseCommands();
     // Retention must not remove the backup while it is read.
     base::KeyedLock::Guard backups = co_await site_.locks.acquire(backupLock, idsOf(volumes_));
     co_await chooseBackup();
@@ -26,11 +29,18 @@ class Drill {
     // The container keeps a prune from removing the scratch volumes.
     co_await callEngine("/containers/create?name=" + copy_,
                         drillContainerBody(inspection_, scratch_), "create the drill's container");
-    for (const RestoreSource& each : sources_) co_await restore(each);
-    backups.release();
+    if (!volume_.isDump()) {
+      for (const RestoreSource& each : sources_) co_await restore(each);
+      backups.release();
+    }
     if (progress_) progress_("Testing a copy of container " + original_.name);
     co_await callEngine("/containers/" + copy_ + "/start", "", "start the drill's container");
-    co_await awaitSuccess();
+    if (volume_.isDump()) {
+      co_await awaitSuccess(ready_);
+      co_await loadDump();
+      backups.release();
+    }
+    if (!probe_.command.empty()) co_await awaitSuccess(probe_.command);
     const std::string& snapshot = sources_.front().snapshot.id;
     for (const Volume& each : volumes_) {
       site_.reports.edit(each.id,
@@ -53,6 +63,7 @@ class Drill {
     const std::vector<std::string> names{volume_.name};
     std::vector<User> users = co_await usersHere(site_, names);
     std::erase_if(users, [this](const User& each) { return !each.writes(volume_.name); });
+    if (volume_.isDump()) users.push_back(dumpSourceOf(site_, volume_));
     if (users.empty())
       throw std::runtime_error(
           "no container on its node writes to the volume, so there is no application to test");
@@ -65,17 +76,59 @@ class Drill {
         co_await site_.context.nodeClient.inspect(original_.node, original_.id);
     requireDone(reply, "inspect container " + original_.name);
     inspection_ = base::parseJson(reply.body);
-    probe_ = labels::drillProbeOf(original_.labels);
-    if (probe_.command.empty()) probe_.command = healthCommandOf(inspection_);
-    if (probe_.command.empty())
-      throw std::runtime_error(
-          "container " + original_.name +
-          " has neither a health check nor the label io.drover.backup.drill-command");
+    if (volume_.isDump()) volumes_.push_back(volume_);
     for (const Volume& each : snapshotGroupOf(site_, volume_)) {
       if (!original_.writes(each.name) || each.policy.backupTarget.empty()) continue;
       volumes_.insert(each.id == volume_.id ? volumes_.begin() : volumes_.end(), each);
-      scratch_[each.name] = workerName(newScratchId());
+      const std::string scratch = scratch_[each.name] = workerName(newScratchId());
+      for (const BindMount& bind : original_.binds) {
+        if (each.isDirectory() && overlapOf(each, bind.source) == Overlap::inside)
+          scratch_[bind.source] = scratch + "/" + pathInside(each.directory, bind.source);
+      }
     }
+  }
+
+  // A dump is loaded into a copy that starts without data. That alone is a test.
+  void chooseCommands() {
+    const std::string subject = "container " + original_.name;
+    probe_ = labels::drillProbeOf(original_.labels);
+    if (!volume_.isDump()) {
+      if (probe_.command.empty()) probe_.command = healthCommandOf(inspection_);
+      if (probe_.command.empty())
+        throw std::runtime_error(
+            subject + " has neither a health check nor the label io.drover.backup.drill-command");
+      return;
+    }
+    dump_ = labels::dumpOf(original_.labels);
+    if (loadCommand(dump_).empty())
+      throw std::runtime_error(subject +
+                               " needs the label io.drover.snapshot.dump-load for a drill");
+    ready_ = readinessCommand(dump_);
+    if (ready_.empty()) ready_ = healthCommandOf(inspection_);
+    if (ready_.empty()) ready_ = {"/bin/sh", "-c", ":"};
+  }
+
+  // A database takes more space than its dump.
+  base::Task<> loadDump() {
+    const RestoreSource source = sources_.front();
+    const JobNeeds needs{.store = newScratchId()};
+    OpenSource open = co_await openSource(site_, source, needs);
+    co_await runProgram(open.repository.worker(),
+                        words("room", std::string("path=") + storePath, site_.workers.minFree(),
+                              "bytes=" + std::to_string(2 * source.snapshot.size)));
+    Worker container{site_.context.nodeClient, site_.peers.reachable(site_.peers.self()), copy_};
+    const std::unique_ptr<Exec> load =
+        co_await Exec::start(std::move(container), loadCommand(dump_));
+    load->ignoreOutput();
+    load->failAfter(dump_.timeout,
+                    "the dump was not loaded within " + base::shortDuration(dump_.timeout));
+    Exec::Sink sink = std::bind_front(&Exec::write, load.get());
+    co_await open.repository.readDump(open.resticId, std::move(sink));
+    const uint64_t status = co_await load->exitStatus();
+    if (status != 0)
+      throw std::runtime_error("a copy of container " + original_.name + " cannot load backup " +
+                               source.snapshot.id + ": its client exited with status " +
+                               std::to_string(status));
   }
 
   // The newest one that all of the container's volumes have.
@@ -118,22 +171,23 @@ class Drill {
   }
 
   // The output is not reported, because it can hold secrets.
-  base::Task<> probeOnce(milliseconds limit) {
+  base::Task<> probeOnce(Arguments command, milliseconds limit) {
     Worker container{site_.context.nodeClient, site_.peers.reachable(site_.peers.self()), copy_};
-    const std::unique_ptr<Exec> exec = co_await Exec::start(std::move(container), probe_.command);
+    const std::unique_ptr<Exec> exec =
+        co_await Exec::start(std::move(container), std::move(command));
     exec->ignoreOutput();
     exec->failAfter(limit, "it was still running");
     const uint64_t status = co_await exec->exitStatus();
     if (status != 0) throw std::runtime_error("it exited with status " + std::to_string(status));
   }
 
-  base::Task<> awaitSuccess() {
+  base::Task<> awaitSuccess(Arguments command) {
     const base::Time until = site_.context.loop.now() + probe_.timeout;
     const std::string subject =
         "on backup " + sources_.front().snapshot.id + ", a copy of container " + original_.name;
     for (;;) {
       const std::string error = co_await errorOf(
-          probeOnce(std::max<milliseconds>(until - site_.context.loop.now(), probeEvery)));
+          probeOnce(command, std::max<milliseconds>(until - site_.context.loop.now(), probeEvery)));
       if (error.empty()) co_return;
       const catalog::NodeReply reply =
           co_await site_.context.nodeClient.inspect(catalog::NodeClient::here(), copy_);
@@ -159,8 +213,10 @@ class Drill {
   User original_;
   rapidjson::Document inspection_;
   labels::DrillProbe probe_;
+  labels::Dump dump_;
+  Arguments ready_;                             // succeeds when the copy can load the dump
   std::vector<Volume> volumes_;                 // with `volume_` first
-  std::map<std::string, std::string> scratch_;  // by the name of the volume
+  std::map<std::string, std::string> scratch_;  // by the name of a volume, or a bind source
   std::vector<RestoreSource> sources_;
 };
 

@@ -54,6 +54,12 @@ base::Task<OpenSource> openWithScratch(Site& site, RestoreSource source) {
 // restored first. On a full disk, that archive is still better than none.
 base::Task<> exportSnapshot(Site& site, RestoreSource source, std::string path, Exec::Sink sink) {
   path = plainPath(path);
+  if (source.volume.isDump()) {
+    if (!path.empty()) throw base::ApiError(400, "a dump has no paths");
+    const JobNeeds needs;
+    OpenSource dump = co_await openSource(site, std::move(source), needs);
+    co_return co_await dump.repository.readDump(dump.resticId, std::move(sink));
+  }
   OpenSource open = co_await openWithScratch(site, source);
   bool isDirectory = path.empty();
   if (!isDirectory) isDirectory = co_await open.repository.hasDirectory(open.resticId, path);

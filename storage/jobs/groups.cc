@@ -13,7 +13,8 @@ namespace {
 // A task leaves its device behind when it follows another volume, so the two form no group.
 bool staysBehind(const Volume& device, const Volume& other) {
   return device.isExternal && other.policy.moves &&
-         device.definition.find(catalog::perNodeVolumeLabel) != std::string::npos;
+         (device.isDirectory() ||
+          device.definition.find(catalog::perNodeVolumeLabel) != std::string::npos);
 }
 
 bool mayShareContainers(const Volume& one, const Volume& other) {
@@ -52,8 +53,7 @@ std::vector<Volume> closureOf(const Volume& volume, Neighbors neighbors) {
 // Returns the names of the volumes that each of its writers on this node writes to.
 std::optional<std::set<std::string>> writtenNames(const Site& site, const Volume& volume) {
   std::optional<std::set<std::string>> names;
-  for (const auto* entry :
-       volumes::usersOn(site.context.index, site.context.nodes.self(), volume.name)) {
+  for (const auto* entry : recordedUsersOn(site, site.context.nodes.self(), volume.name)) {
     const std::optional<User> user = recordedUser(site, *entry);
     if (!user || !user->writes(volume.name)) continue;
     if (!names) names.emplace();
@@ -66,14 +66,15 @@ std::optional<std::set<std::string>> writtenNames(const Site& site, const Volume
 // A container that copies or inspects files while the application is removed does not end a group.
 bool hasOnlyHelpers(const Site& site, const Volume& volume) {
   constexpr int64_t helperSeconds = 3600;
-  return std::ranges::all_of(
-      volumes::usersOn(site.context.index, site.context.nodes.self(), volume.name),
-      [&](const auto* entry) {
-        const std::optional<User> user = recordedUser(site, *entry);
-        return !user || !user->writes(volume.name) ||
-               (labels::storageLabelsOf(user->labels).empty() && projectOf(user->labels).empty() &&
-                base::unixTime() < user->created + helperSeconds);
-      });
+  return std::ranges::all_of(recordedUsersOn(site, site.context.nodes.self(), volume.name),
+                             [&](const auto* entry) {
+                               const std::optional<User> user = recordedUser(site, *entry);
+                               return !user || !user->writes(volume.name) ||
+                                      (labels::storageLabelsOf(user->labels).empty() &&
+                                       !user->labels.contains(labels::snapshotPathsLabel) &&
+                                       projectOf(user->labels).empty() &&
+                                       base::unixTime() < user->created + helperSeconds);
+                             });
 }
 
 // A volume that is restored under its name has a new ID, so its companions name its backup ID.
@@ -87,11 +88,11 @@ const Volume* companionWithId(const Site& site, const std::string& id) {
 
 std::vector<Volume> groupOf(const Site& site, const Volume& volume) {
   return closureOf(volume, [&site](const Volume& each) {
-    const auto users = volumes::usersOn(site.context.index, site.context.nodes.self(), each.name);
+    const auto users = recordedUsersOn(site, site.context.nodes.self(), each.name);
     std::vector<const Volume*> others =
         users.empty() ? companionsOf(site, each) : std::vector<const Volume*>();
     for (const auto* user : users) {
-      for (const std::string& name : user->second.volumes) {
+      for (const std::string& name : namesMountedBy(site, user->second)) {
         const Volume* other = site.volumes.named(name);
         if (other && site.isHome(*other) && mayShareContainers(each, *other))
           others.push_back(other);
@@ -141,8 +142,7 @@ std::vector<std::string> linksOf(const Site& site, const Volume& volume) {
   std::vector<std::string> links{volume.id};
   for (const Volume* each : companionsOf(site, volume)) links.push_back(each->id);
   if (const std::optional<cluster::NodeId> home = cluster::NodeId::parse(volume.home)) {
-    for (const auto* user : volumes::usersOn(site.context.index, *home, volume.name))
-      links.push_back(user->first);
+    for (const auto* user : recordedUsersOn(site, *home, volume.name)) links.push_back(user->first);
   }
   return links;
 }

@@ -3,6 +3,7 @@
 #include "base/wall_clock.h"
 #include "docker/status_text.h"
 #include "storage/jobs/bound_directory.h"
+#include "storage/jobs/host_paths.h"
 #include "storage/jobs/per_node_volumes.h"
 #include "storage/jobs/users.h"
 #include "storage/model/loss.h"
@@ -85,16 +86,33 @@ base::Task<> recordDirectory(Site& site, Volume volume, Worker worker, Report re
 
 base::Task<std::string> checkHome(Site& site, std::string id) {
   const base::KeyedLock::Guard lock = co_await site.locks.acquire("check", id);
-  const uint64_t epoch = site.volumes.get(id).epoch;
+  const Volume before = site.volumes.get(id);
+  const uint64_t epoch = before.epoch;
+  if (before.isDump()) {
+    co_await site.workers.ensure(site.peers.self(), id);
+    site.workers.markChecked(id);
+    co_return std::string();
+  }
+  PathCheck path;
+  if (before.isDirectory()) path = co_await checkPath(site, before);
+  if (!path.loss.empty()) {
+    const Loss loss{path.loss, base::unixTime()};
+    site.workers.clearCheck(id);
+    if (!before.loss) co_await errorOf(recordLoss(site, before, loss));
+    co_return loss.reason;
+  }
   const Arguments examine =
       words("examine", std::string("tree=") + livePath, std::string("store=") + storePath);
   Worker worker = co_await site.workers.ensure(site.peers.self(), id);
   Report report = co_await runProgram(worker, examine, "examined");
-  if (report["moved"] && !site.volumes.get(id).isExternal) {
+  if (before.isDirectory() ? report["identity"] != path.identity
+                           : report["moved"] && !before.isExternal) {
     co_await site.workers.unmountVolume(id);
     worker = co_await site.workers.ensure(site.peers.self(), id);
     report = co_await runProgram(worker, examine, "examined");
   }
+  if (before.isDirectory() && report["identity"] != path.identity)
+    throw base::ApiError(409, "the engine cannot mount the directory " + before.name);
   const Volume volume = site.volumes.get(id);
   if (volume.epoch != epoch || !site.isHome(volume) ||
       (site.volumes.handoverOf(volume) && site.volumes.isHeld(volume)))
@@ -135,6 +153,12 @@ base::Task<> requireData(Site& site, std::string name) {
       (found->restore && found->restore->phase != Restore::Phase::done))
     co_return;
   const Volume volume = *found;
+  // A bind mount works as it does without drover. The check tells a copy that a user has put in
+  // its place from a directory that the container fills.
+  if (volume.isDirectory()) {
+    co_await errorOf(discardResult(checkHome(site, volume.id)));
+    co_return;
+  }
   if (volume.isExternal) co_await releaseReplacedDirectory(site, volume);
   if (volume.policy.isShared) co_return;
   std::string reason = volume.loss ? volume.loss->reason : "";
@@ -156,7 +180,7 @@ base::Task<Worker> homeWorker(Site& site, Volume volume) {
   Worker worker = co_await site.workers.ensure(site.peers.self(), volume.id);
   // Whatever happens to the files under a running writer is the application's doing.
   if (site.workers.isChecked(volume.id) && site.reports.of(volume).hasFiles && !volume.loss &&
-      hasWriterOn(site, site.context.nodes.self(), volume.name))
+      !volume.isDirectory() && hasWriterOn(site, site.context.nodes.self(), volume.name))
     co_return worker;
   const std::string reason = co_await checkHome(site, volume.id);
   if (!reason.empty()) throw base::ApiError(409, lossMessage(volume, reason));

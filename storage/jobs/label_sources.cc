@@ -25,6 +25,11 @@ std::string projectOf(const labels::Labels& given) {
   return {};
 }
 
+bool isOneOff(const labels::Labels& given) {
+  const auto found = given.find("com.docker.compose.oneoff");
+  return found != given.end() && found->second == "True";
+}
+
 labels::Labels policyLabelsOf(const labels::Labels& container) {
   labels::Labels own = labels::storageLabelsOf(container);
   own.erase(labels::volumesLabel);

@@ -15,6 +15,8 @@ labels::Labels labelsIn(const rapidjson::Value& volume);
 std::string sourceNameOf(const labels::Labels& given, const std::string& name);
 // Returns the stack or the Compose project, if there is one.
 std::string projectOf(const labels::Labels& given);
+// Whether it is a container of `docker compose run`, which has the labels of its service.
+bool isOneOff(const labels::Labels& given);
 // Returns the labels on which all writers of a volume must agree.
 labels::Labels policyLabelsOf(const labels::Labels& container);
 

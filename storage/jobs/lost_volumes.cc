@@ -2,6 +2,7 @@
 
 #include "base/wall_clock.h"
 #include "storage/jobs/adoption.h"
+#include "storage/jobs/host_paths.h"
 #include "storage/model/loss.h"
 
 namespace storage {
@@ -130,7 +131,7 @@ base::Task<bool> saveSuccessor(Site& site, Volume volume, Snapshot snapshot) {
   co_return true;
 }
 
-base::Task<std::string> acceptLost(Site& site, std::string id, Progress progress) {
+base::Task<std::string> acceptLost(Site& site, std::string id, bool isAdmin, Progress progress) {
   const std::vector<std::string> ids = idsOf(groupOf(site, site.volumes.get(id)));
   const base::KeyedLock::Guard repositories = co_await site.locks.acquire(snapshotLock, ids);
   const base::KeyedLock::Guard files = co_await site.locks.acquire(captureLock, ids);
@@ -149,7 +150,11 @@ base::Task<std::string> acceptLost(Site& site, std::string id, Progress progress
   const bool isSaved = co_await saveReplicas(site, group, snapshot);
   for (const Volume& each : lost) {
     const base::KeyedLock::Guard check = co_await site.locks.acquire("check", each.id);
-    co_await createEngineVolume(site, each.definition);
+    if (each.isDirectory()) {
+      co_await acceptPath(site, each, isAdmin);
+    } else {
+      co_await createEngineVolume(site, each.definition);
+    }
     co_await site.workers.unmountVolume(each.id);
     Directory::Change accept = [&](Volume& current) {
       return current.epoch == each.epoch && acceptHome(current);

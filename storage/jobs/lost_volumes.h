@@ -24,6 +24,6 @@ base::Task<bool> saveReplicas(Site& site, std::vector<Volume> volumes, Snapshot 
 base::Task<bool> saveSuccessor(Site& site, Volume volume, Snapshot snapshot);
 
 // Continues with the files that the home has, after saving the replicas. Returns a sentence.
-base::Task<std::string> acceptLost(Site& site, std::string id, Progress progress);
+base::Task<std::string> acceptLost(Site& site, std::string id, bool isAdmin, Progress progress);
 
 }  // namespace storage

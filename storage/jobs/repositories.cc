@@ -95,8 +95,8 @@ base::Task<Repository> prepareRepository(Site& site, Volume volume, std::string 
 base::Task<> saveSnapshot(Site& site, Volume volume, std::string node, std::string parent,
                           Snapshot snapshot, Progress progress) {
   Repository repository = co_await prepareRepository(site, volume, std::move(node));
-  std::unique_ptr<Exec> process = co_await repository.startBackup(std::move(parent), volume.name,
-                                                                  snapshot, std::move(progress));
+  std::unique_ptr<Exec> process =
+      co_await repository.startBackup(std::move(parent), volume, snapshot, std::move(progress));
   co_await repository.finishBackup(std::move(process));
 }
 

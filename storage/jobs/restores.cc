@@ -3,6 +3,7 @@
 #include "storage/jobs/adoption.h"
 #include "storage/jobs/bound_directory.h"
 #include "storage/jobs/home_check.h"
+#include "storage/jobs/host_paths.h"
 #include "storage/jobs/users.h"
 #include "storage/model/loss.h"
 
@@ -21,9 +22,9 @@ Volume sourceVolumeOf(const Site& site, const Restore& restore) {
   return foreign;
 }
 
-Transfer::End stagedEnd(const Restores::Staged& staged) {
+Transfer::End stagedEnd(const Restores::Staged& staged, const std::string& spared) {
   return {staged.repository.worker(),
-          words("tree=" + staged.directory + "/volume", "work=" + staged.directory)};
+          words("tree=" + staged.directory + "/volume", "work=" + staged.directory, spared)};
 }
 
 base::Task<> requireBytes(Worker home, uint64_t bytes) {
@@ -56,8 +57,10 @@ base::Task<> Restores::requireRoom(Volume volume, Staged staged, uint64_t size) 
   const Worker home = co_await site_.workers.ensure(site_.peers.self(), volume.id);
   const std::string shortage = co_await errorOf(requireBytes(home, size));
   if (shortage.empty()) co_return;
-  Transfer transfer(stagedEnd(staged),
-                    {home, words("store=/tmp/estimate", std::string("tree=") + livePath)}, nullptr);
+  const std::string spared = "exclude=" + exclusionsOf(volume);
+  Transfer transfer(stagedEnd(staged, spared),
+                    {home, words("store=/tmp/estimate", std::string("tree=") + livePath, spared)},
+                    nullptr);
   const uint64_t changed = co_await transfer.estimate();
   co_await requireBytes(home, changed);
 }
@@ -105,10 +108,11 @@ base::Task<> Restores::acceptHome(std::string id) {
 base::Task<> Restores::write(std::string id, Staged staged, Progress progress) {
   if (progress) progress("Writing the files");
   const Volume volume = site_.volumes.get(id);
-  const JobNeeds needs{.store = id, .volume = volume.name};
+  const JobNeeds needs{.store = id, .volume = liveSourceOf(volume)};
   const Workers::JobWorker writer = co_await site_.workers.startJob(site_.peers.self(), needs);
-  Transfer transfer(stagedEnd(staged),
-                    {*writer, words("store=/tmp/restore", std::string("tree=") + livePath)},
+  const std::string spared = co_await sparedByRestore(site_, volume, *writer);
+  Transfer transfer(stagedEnd(staged, spared),
+                    {*writer, words("store=/tmp/restore", std::string("tree=") + livePath, spared)},
                     std::move(progress));
   const std::string error = co_await errorOf(transfer.copy());
   // The job's worker would keep the volume from being removed.
@@ -200,7 +204,7 @@ base::Task<> Restores::writeAgain(Volume volume, Progress progress) {
   co_await stopUsers(site_, alone, restore.containers);
   if (volume.isExternal) co_await releaseReplacedDirectory(site_, volume);
   if (restore.acceptsHome) {
-    co_await createEngineVolume(site_, volume.definition);
+    co_await provideHome(site_, volume);
   } else {
     co_await homeWorker(site_, volume);
   }
@@ -216,9 +220,10 @@ base::Task<> Restores::writeAgain(Volume volume, Progress progress) {
 
 // A new volume needs no second copy on the disk.
 base::Task<> Restores::restoreDirectly(Volume volume, RestoreSource source, Progress progress) {
-  const JobNeeds needs{.store = volume.id, .volume = volume.name};
+  const JobNeeds needs{.store = volume.id, .volume = liveSourceOf(volume)};
   OpenSource open = co_await openSource(site_, std::move(source), needs);
   const Worker& worker = open.repository.worker();
+  co_await sparedByRestore(site_, volume, worker);
   const std::string path = std::string("path=") + livePath;
   co_await runProgram(worker, words("clear", path));
   co_await open.repository.restore(open.resticId, "/data", std::move(progress));

@@ -6,7 +6,6 @@
 #include "storage/jobs/home_check.h"
 #include "storage/jobs/lost_volumes.h"
 #include "storage/jobs/target_checks.h"
-#include "workloads/volumes/volume_conflicts.h"
 
 namespace storage {
 namespace {
@@ -15,7 +14,7 @@ namespace {
 void refuseUnboundTasks(const Site& site, const Volume& volume) {
   for (const cluster::Node& node : site.context.nodes.nodes()) {
     if (!node.self && !(node.up && (volume.isExternal || volume.policy.isShared))) continue;
-    for (const auto* user : volumes::usersOn(site.context.index, node.id, volume.name)) {
+    for (const auto* user : recordedUsersOn(site, node.id, volume.name)) {
       const std::optional<services::Task> task = services::taskOf(user->first, user->second, {});
       if (!task || !user->second.running) continue;
       const services::Service* service = site.services.directory.service(task->service).object;
@@ -140,7 +139,7 @@ base::Task<> Rollbacks::check(Part& part) {
   if (isAnyLost) requireReachableReplicas(site_, volumes);
   for (size_t i = 0; i < volumes.size(); i++) {
     // It stays lost until it is written.
-    if (volumes[i].loss) co_await createEngineVolume(site_, volumes[i].definition);
+    if (volumes[i].loss) co_await provideHome(site_, volumes[i]);
     Restores::Staged staged =
         co_await restores_.stage(volumes[i].id, part.sources[i], part.job.reporter());
     part.staged.push_back(staged);

@@ -44,6 +44,20 @@ std::set<std::string> targetsOf(const Site& site, const Volume& volume) {
   return names;
 }
 
+SnapshotList withoutLargerDumps(Site& site, const Volume& volume, Places places,
+                                const SnapshotList& all, SnapshotList expired) {
+  const size_t kept =
+      std::erase_if(expired, [&](const Snapshot& each) { return outweighsNewest(each, all); });
+  const std::string noun = places == Places::nodes ? "snapshots" : "backups";
+  site.reports.setWarning(volume.id, "size of the " + noun,
+                          kept == 0
+                              ? ""
+                              : "its newest dump is less than half as large as earlier " + noun +
+                                    ", so those do not expire; check the database, and delete "
+                                    "them with \"docker drover volume forget\"");
+  return expired;
+}
+
 }  // namespace
 
 base::Task<> listSnapshots(Site& site, Volume volume, Places places, SnapshotList& all,
@@ -99,6 +113,9 @@ base::Task<SnapshotList> expiredIn(Site& site, Volume volume, Places places, Sna
       retentions.push_back(each.policy.backupsKept);
   }
   const int64_t manualSince = base::unixTime<milliseconds>() - site.settings.keepManual.count();
+  if (volume.isDump())
+    co_return withoutLargerDumps(site, volume, places, all,
+                                 expiredSnapshots(all, retentions, manualSince));
   if (expiredSnapshots(all, retentions, manualSince).empty()) co_return SnapshotList();
   co_await markPartial(site, volume, places, all, true);
   co_return expiredSnapshots(all, retentions, manualSince);

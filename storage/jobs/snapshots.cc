@@ -33,7 +33,8 @@ Snapshot storedFor(const Volume& volume, Snapshot snapshot) {
   return snapshot;
 }
 
-Snapshots::Snapshots(Site& site, Writers& writers) : site_(site), writers_(writers), hooks_(site) {
+Snapshots::Snapshots(Site& site, Writers& writers, Dumps& dumps)
+    : site_(site), writers_(writers), dumps_(dumps), hooks_(site) {
   site.meetings.handle("take-snapshot", std::bind_front(&Snapshots::takePart, this, nullptr));
   site.context.metrics.counter("drover_volume_sent_bytes_total",
                                "Compressed bytes that this node has sent to replicas.",
@@ -159,7 +160,13 @@ base::Task<> Snapshots::takePart(Progress progress, Party& party, std::string re
   base::KeyedLock::Guard repositories, files;
   co_await party.inTurn(lock(part.ids, repositories, files));
   part.group = capturableGroups(part.ids);
-  co_await hooks_.around(part.group, capture(part, party));
+  if (part.group.front().isDump()) {
+    part.snapshot.timeMs = base::unixTime<milliseconds>();
+    co_await dumps_.save(part.group.front(), storedFor(part.group.front(), part.snapshot),
+                         part.progress);
+  } else {
+    co_await hooks_.around(part.group, capture(part, party));
+  }
   // Syncs go on while restic reads the replicas, which apply them afterwards.
   files.release();
   co_await finish(part);
@@ -236,7 +243,7 @@ base::Task<> Snapshots::startSavings(Capture& capture, SyncRound& round) {
       Repository repository = co_await prepareRepository(site_, lane.volume, lane.node);
       const Snapshot stored = storedFor(lane.volume, capture.snapshot);
       std::unique_ptr<Exec> process =
-          co_await repository.startBackup(storePath, lane.volume.name, stored, capture.progress);
+          co_await repository.startBackup(storePath, lane.volume, stored, capture.progress);
       capture.savings.push_back({lane.volume.id, std::move(repository), std::move(process)});
     } catch (const std::exception& error) {
       errors[lane.volume.id] = error.what();

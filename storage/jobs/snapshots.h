@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "base/keyed_lock.h"
+#include "storage/jobs/dumps.h"
 #include "storage/jobs/groups.h"
 #include "storage/jobs/repositories.h"
 #include "storage/jobs/snapshot_hooks.h"
@@ -16,7 +17,7 @@ namespace storage {
 
 class Snapshots {
  public:
-  Snapshots(Site& site, Writers& writers);
+  Snapshots(Site& site, Writers& writers, Dumps& dumps);
 
   // Updates the replicas of a group of volumes.
   base::Task<> sync(std::vector<Volume> group);
@@ -65,6 +66,7 @@ class Snapshots {
 
   Site& site_;
   Writers& writers_;
+  Dumps& dumps_;
   SnapshotHooks hooks_;
   std::map<std::vector<std::string>, Taken> lastTaken_;  // by the IDs of the volumes
   uint64_t sentBytes_ = 0;

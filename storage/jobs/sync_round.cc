@@ -43,7 +43,8 @@ base::Task<> SyncRound::openLane(Lane& lane) {
   lane.transfer = std::make_unique<Transfer>(
       Transfer::End{std::move(home),
                     words(std::string("tree=") + livePath, "work=" + store + "/index",
-                          "index=" + lane.node, lane.verifies ? "verify=1" : "verify=0", minFree)},
+                          "index=" + lane.node, lane.verifies ? "verify=1" : "verify=0", minFree,
+                          "exclude=" + exclusionsOf(lane.volume))},
       Transfer::End{std::move(replica),
                     words("store=" + store, "epoch=" + std::to_string(lane.volume.epoch), minFree)},
       progress_);

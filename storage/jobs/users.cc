@@ -6,6 +6,7 @@
 #include "base/url.h"
 #include "cluster/catalog/container_spec.h"
 #include "docker/internal_objects.h"
+#include "docker/mount_source.h"
 #include "labels/decode.h"
 #include "storage/jobs/groups.h"
 #include "workloads/orchestrator/model/container_labels.h"
@@ -28,7 +29,21 @@ bool hasName(const std::vector<std::string>& names, const std::string& name) {
   return std::ranges::find(names, name) != names.end();
 }
 
-User listedUser(const cluster::Node& node, const rapidjson::Value& entry) {
+void addDirectories(const std::vector<const Volume*>& directories, User& user) {
+  for (const Volume* directory : directories) {
+    for (const BindMount& bind : user.binds) {
+      const Overlap overlap = overlapOf(*directory, bind.source);
+      if (overlap == Overlap::none || (overlap == Overlap::contains && !bind.isWritable)) continue;
+      user.mounted.push_back(directory->name);
+      if (!bind.isWritable) continue;
+      (overlap == Overlap::inside ? user.written : user.reached).push_back(directory->name);
+      if (overlap == Overlap::inside) user.paths.emplace(directory->name, bind.target);
+    }
+  }
+}
+
+User listedUser(const cluster::Node& node, const rapidjson::Value& entry,
+                const std::vector<const Volume*>& directories) {
   const std::map<std::string, std::string> given = base::textMap(entry, "Labels");
   User user{node,
             std::string(base::text(entry, "Id")),
@@ -41,17 +56,27 @@ User listedUser(const cluster::Node& node, const rapidjson::Value& entry) {
     if (name.rfind('/') == 0) user.name = name.substr(1);
   }
   for (const rapidjson::Value& mount : base::elements(entry, "Mounts")) {
-    if (base::text(mount, "Type") != "volume" || !base::isTrue(mount, "RW")) continue;
+    if (base::text(mount, "Type") == "bind")
+      user.binds.push_back({docker::cleanSource(base::text(mount, "Source")),
+                            docker::cleanSource(base::text(mount, "Destination")),
+                            base::isTrue(mount, "RW")});
+    if (base::text(mount, "Type") != "volume") continue;
+    user.mounted.emplace_back(base::text(mount, "Name"));
+    if (!base::isTrue(mount, "RW")) continue;
     const std::string& name = user.written.emplace_back(base::text(mount, "Name"));
     user.paths[name] = base::text(mount, "Destination");
   }
+  addDirectories(directories, user);
   return user;
 }
 
 base::Task<std::vector<User>> usersOn(Site& site, cluster::Node node,
                                       std::vector<std::string> names) {
+  // The engine cannot filter by the source of a bind mount.
+  const bool areVolumes = std::ranges::none_of(
+      names, [](const std::string& each) { return each.find('/') != each.npos; });
   const std::string filters =
-      base::JsonWriter().object().members("volume", names).endObject().text();
+      areVolumes ? base::JsonWriter().object().members("volume", names).endObject().text() : "{}";
   base::HttpCall call =
       base::httpGet("/containers/json?all=1&filters=" + base::encodeQueryValue(filters),
                     catalog::changeTimeout, maxUserList);
@@ -59,8 +84,11 @@ base::Task<std::vector<User>> usersOn(Site& site, cluster::Node node,
   requireDone(reply, "list containers");
   std::vector<User> users;
   const rapidjson::Document list = base::parseJson(reply.body);
+  const std::vector<const Volume*> directories = site.volumes.directoriesOn(node.id.text());
   for (const rapidjson::Value& each : base::elements(list)) {
-    User user = listedUser(node, each);
+    User user = listedUser(node, each, directories);
+    if (!areVolumes && std::ranges::find_first_of(user.mounted, names) == user.mounted.end())
+      continue;
     if (!docker::isInternalName(user.name)) users.insert(users.begin(), std::move(user));
   }
   co_return users;
@@ -119,6 +147,34 @@ bool User::writes(const std::string& volume) const {
   return hasName(written, volume);
 }
 
+std::vector<const catalog::ContainerIndex::Entry*> recordedUsersOn(const Site& site,
+                                                                   const cluster::NodeId& node,
+                                                                   const std::string& name) {
+  const Volume* volume = site.volumes.named(name);
+  if (!volume || !volume->isDirectory()) return volumes::usersOn(site.context.index, node, name);
+  std::vector<const catalog::ContainerIndex::Entry*> users;
+  const auto isInside = [volume](const std::string& source) {
+    return overlapOf(*volume, docker::cleanSource(source)) == Overlap::inside;
+  };
+  for (const auto& [id, entry] : site.context.index.of(node)) {
+    if (volume->home == node.text() && std::ranges::any_of(entry->second.binds, isInside))
+      users.push_back(entry);
+  }
+  return users;
+}
+
+std::vector<std::string> namesMountedBy(const Site& site,
+                                        const catalog::ContainerIndex::Container& container) {
+  std::vector<std::string> names = container.volumes;
+  for (const Volume* directory : site.volumes.directoriesOn(container.owner.text())) {
+    if (std::ranges::any_of(container.binds, [directory](const std::string& source) {
+          return overlapOf(*directory, docker::cleanSource(source)) == Overlap::inside;
+        }))
+      names.push_back(directory->name);
+  }
+  return names;
+}
+
 base::Task<std::vector<User>> usersHere(Site& site, std::vector<std::string> names) {
   return usersOn(site, site.peers.reachable(site.peers.self()), std::move(names));
 }
@@ -143,7 +199,7 @@ base::Task<std::vector<User>> writersOf(Site& site, std::vector<Volume> volumes)
   std::vector<User> users = co_await usersOf(site, volumes);
   std::erase_if(users, [&](const User& user) {
     return !user.isActive() || std::ranges::none_of(volumes, [&](const Volume& each) {
-      return user.writes(each.name);
+      return user.writes(each.name) || hasName(user.reached, each.name);
     });
   });
   co_return users;
@@ -153,7 +209,8 @@ std::optional<User> recordedUser(const Site& site, const catalog::ContainerIndex
   const cluster::Record* record = site.context.records.find(
       entry.second.owner, std::string(catalog::containerRecords) + entry.first);
   if (!record) return std::nullopt;
-  return listedUser(catalog::NodeClient::here(), base::parseJson(record->value));
+  return listedUser(catalog::NodeClient::here(), base::parseJson(record->value),
+                    site.volumes.directoriesOn(entry.second.owner.text()));
 }
 
 std::vector<std::string> idsOf(const std::vector<Volume>& volumes) {

@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "storage/model/bind_mounts.h"
 #include "storage/worker/site.h"
 
 namespace storage {
@@ -17,11 +18,24 @@ struct User {
   int64_t created = 0;
   std::vector<std::string> written;               // the volumes that it mounts writable
   std::map<std::string, std::string> paths = {};  // where it mounts those, by volume
+  std::vector<BindMount> binds = {};
+  std::vector<std::string> mounted = {};  // also the read-only ones, and those of `reached`
+  // The directories below one of its writable bind mounts. It is paused with their own writers, but
+  // joins no group.
+  std::vector<std::string> reached = {};
 
   bool isActive() const { return state == "running" || state == "paused" || state == "restarting"; }
   bool isTask() const { return labels.contains("com.docker.swarm.task.id"); }
   bool writes(const std::string& volume) const;
 };
+
+// By the records: the containers on that node that mount the volume, or a part of the directory.
+std::vector<const catalog::ContainerIndex::Entry*> recordedUsersOn(const Site& site,
+                                                                   const cluster::NodeId& node,
+                                                                   const std::string& name);
+// Returns the names of its volumes, and of the directories of which it mounts a part.
+std::vector<std::string> namesMountedBy(const Site& site,
+                                        const catalog::ContainerIndex::Container& container);
 
 // Asks this node's engine, because records can be late. The oldest come first.
 base::Task<std::vector<User>> usersHere(Site& site, std::vector<std::string> names);

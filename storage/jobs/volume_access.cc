@@ -1,12 +1,57 @@
 #include "storage/jobs/volume_access.h"
 
+#include "access/allowlist/exceptions.h"
 #include "access/allowlist/inspections.h"
 #include "cluster/catalog/unprotected.h"
-#include "workloads/volumes/volume_conflicts.h"
+#include "docker/mount_source.h"
+#include "storage/jobs/dumps.h"
 
 namespace storage {
 
+namespace {
+
+allowlist::Verdict judgeDirectory(const Volume& volume, const allowlist::Rules& rules,
+                                  bool writes) {
+  allowlist::Verdict verdict;
+  for (const std::string& path : {volume.directory.path, volume.directory.realPath}) {
+    const std::string exception = "bind=" + path + (writes ? "" : ":ro");
+    if (path.find(':') != path.npos || !allowlist::hasException(rules, exception))
+      verdict.refusal =
+          allowlist::refusalText(rules, (writes ? "write to " : "read ") + path, exception);
+  }
+  return verdict;
+}
+
+}  // namespace
+
+void requireGrantedDirectory(const Site& site, const Volume& volume, bool writes) {
+  if (!volume.isDirectory()) return;
+  const allowlist::Verdict verdict =
+      judgeDirectory(volume, site.context.restrictions.rules, writes);
+  if (!verdict.isAllowed()) throw base::ApiError(403, verdict.refusal);
+}
+
+std::vector<allowlist::Reference> containersAt(const Site& site, const Volume& volume) {
+  std::vector<allowlist::Reference> references;
+  const std::optional<cluster::NodeId> home = cluster::NodeId::parse(volume.home);
+  if (!home) return references;
+  const auto add = [&](std::string_view id) {
+    references.push_back({allowlist::Reference::Kind::container, std::string(id), volume.name});
+  };
+  if (volume.isDump()) {
+    for (const User& each : dumpSourcesOn(site, *home, volume.name)) add(each.id);
+  }
+  for (const auto& [id, entry] : site.context.index.of(*home)) {
+    if (volume.isDirectory() && std::ranges::any_of(entry->second.binds, [&](const auto& source) {
+          return overlapOf(volume, docker::cleanSource(source)) != Overlap::none;
+        }))
+      add(id);
+  }
+  return references;
+}
+
 allowlist::Verdict judgeDefinition(const Volume& volume, const allowlist::Rules& rules) {
+  if (volume.isDirectory()) return judgeDirectory(volume, rules, false);
   const rapidjson::Document definition = base::parseJson(volume.definition);
   base::JsonWriter inspection;
   inspection.object()
@@ -25,6 +70,11 @@ base::Task<> requireUnprotectedVolume(Site& site, std::string reference) {
   if (const Volume* volume = site.volumes.findNamedOrRemoved(reference)) {
     const allowlist::Verdict verdict = judgeDefinition(*volume, restrictions.rules);
     if (!verdict.isAllowed()) catalog::refuseProtected("volume " + volume->name, verdict.refusal);
+    if (volume->kind != Volume::Kind::volume) {
+      if (!volume->project.empty()) groups.push_back(volume->project);
+      co_return co_await catalog::requireUnprotected(restrictions, containersAt(site, *volume),
+                                                     groups);
+    }
     names.insert(volume->name);
     groups = allowlist::groupsOf(base::textMap(base::parseJson(volume->definition), "Labels"));
   }
@@ -32,7 +82,7 @@ base::Task<> requireUnprotectedVolume(Site& site, std::string reference) {
   for (const std::string& name : names) {
     references.push_back({Kind::volume, name, ""});
     for (const cluster::Node& node : site.context.nodes.nodes()) {
-      for (const auto* user : volumes::usersOn(site.context.index, node.id, name))
+      for (const auto* user : recordedUsersOn(site, node.id, name))
         references.push_back({Kind::container, user->first, "volume " + name});
     }
   }

@@ -13,6 +13,12 @@ namespace storage {
 // lost or removed.
 allowlist::Verdict judgeDefinition(const Volume& volume, const allowlist::Rules& rules);
 
+// A directory needs the exception bind=PATH, also for the path that its links lead to.
+// Throws base::ApiError with status 403. Does nothing for other kinds.
+void requireGrantedDirectory(const Site& site, const Volume& volume, bool writes);
+// Returns the containers that a snapshot of the directory pauses, or that have the dump's database.
+std::vector<allowlist::Reference> containersAt(const Site& site, const Volume& volume);
+
 // Throws base::ApiError with status 403 if the volume is protected, or a container that uses it.
 // `reference` is a name or an ID, and may mean a removed volume that still has snapshots.
 base::Task<> requireUnprotectedVolume(Site& site, std::string reference);

@@ -36,15 +36,16 @@ void writeMounts(base::JsonWriter& json, const rapidjson::Value& inspection,
   json.list("Mounts");
   for (const rapidjson::Value& each : base::elements(inspection, "Mounts")) {
     const std::string_view target = base::text(each, "Destination");
-    const auto volume = scratch.find(std::string(base::text(each, "Name")));
+    const bool isBind = base::text(each, "Type") == "bind";
+    const auto volume = scratch.find(std::string(base::text(each, isBind ? "Source" : "Name")));
     if (volume != scratch.end()) {
-      json.object()
-          .member("Type", "volume")
-          .member("Source", volume->second)
-          .member("Target", target);
+      const std::string_view place = volume->second, name = place.substr(0, place.find('/'));
+      const std::string_view subpath =
+          isBind ? place.substr(std::min(name.size() + 1, place.size())) : subpathAt(host, target);
+      json.object().member("Type", "volume").member("Source", name).member("Target", target);
       json.object("VolumeOptions")
           .member("NoCopy", true)
-          .member("Subpath", subpathAt(host, target))
+          .member("Subpath", subpath)
           .endObject()
           .endObject();
     } else if (isHarmlessBind(each)) {

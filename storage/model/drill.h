@@ -12,7 +12,8 @@
 namespace storage {
 
 // Returns the body of its create request. `inspection` is the engine's description of the
-// original, and `scratch` has the volume that replaces each of its volumes.
+// original, and `scratch` has the volume that replaces each of its volumes. For the source of a
+// bind mount, it has VOLUME/PATH.
 std::string drillContainerBody(const rapidjson::Value& inspection,
                                const std::map<std::string, std::string>& scratch);
 // Returns the arguments of the original's health check, or nothing if it has none.

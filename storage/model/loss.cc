@@ -14,7 +14,10 @@ std::optional<LossCause> causeOfOtherDirectory(const Volume& volume, const Volum
     // Users replace a host directory with a copy while its containers are stopped. A container
     // that is already running may have filled the mount point of a disk that is missing.
     const bool hadFiles = facts.filledAt != 0 && facts.filledAt + 1 < facts.writtenSince;
-    const bool isDeliberate = !facts.isEmpty && (!facts.hasWriter || hadFiles) && !volume.loss;
+    // Nothing keeps the containers of a bind mount from starting on an empty directory.
+    const bool wasUsed = volume.isDirectory() && facts.usedUntil >= facts.filledAt;
+    const bool isDeliberate =
+        !facts.isEmpty && (facts.hasWriter ? hadFiles : !wasUsed) && !volume.loss;
     if (isDeliberate || (!status.hasFiles && !volume.loss)) return std::nullopt;
     return LossCause::replaced;
   }
@@ -50,7 +53,11 @@ std::optional<LossCause> causeOfLoss(const Volume& volume, const VolumeStatus& s
   if (!isRecorded) return std::nullopt;
   if (identityOf(volume, facts) != status.identity)
     return causeOfOtherDirectory(volume, status, facts);
-  return wasEmptied(volume, status, facts) ? std::optional(LossCause::emptied) : std::nullopt;
+  if (wasEmptied(volume, status, facts)) return LossCause::emptied;
+  const bool isRestoring = volume.restore && volume.restore->phase != Restore::Phase::stopping;
+  if (volume.isDirectory() && facts.isEmpty && status.hasFiles && !isRestoring)
+    return LossCause::empty;
+  return std::nullopt;
 }
 
 std::string lossReason(LossCause cause, const std::string& node) {
@@ -63,6 +70,8 @@ std::string lossReason(LossCause cause, const std::string& node) {
       return "node " + node + " has a copy of it that is older than the last sync";
     case LossCause::interrupted:
       return "node " + node + " lost its files while it became the home";
+    case LossCause::empty:
+      return "it is empty on node " + node;
     case LossCause::emptied:
       break;
   }
@@ -90,6 +99,7 @@ std::string lossAndRemedies(const Volume& volume, const std::string& reason) {
            command("restore", "@" + volume.restore->snapshot);
   if (hasStandby)
     text += "continue from the replica with " + command("promote", " --accept-loss") + ", ";
+  if (volume.isDirectory()) text += "end its protection with " + command("rm") + ", ";
   return text + "roll back with " + command("restore") + ", or keep the current files with " +
          command("accept");
 }

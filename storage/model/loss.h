@@ -28,7 +28,7 @@ struct HomeFacts {
   bool isGivenBack = false;  // by a revoked handover, after which no identity is recorded
 };
 
-enum class LossCause : uint8_t { missing, replaced, outdated, interrupted, emptied };
+enum class LossCause : uint8_t { missing, replaced, outdated, interrupted, emptied, empty };
 
 // Returns the value of VolumeStatus::identity that describes this directory.
 uint64_t identityOf(const Volume& volume, const HomeFacts& facts);

@@ -109,7 +109,18 @@ SnapshotList expiredSnapshots(const SnapshotList& all,
     if (!kept.contains(each) && !(each->isManual && each->timeMs >= manualSinceMs))
       expired.push_back(*each);
   }
+  size_t deploys = 0;
+  for (auto each = all.rbegin(); each != all.rend(); ++each) {
+    if (!each->isManual && each->isReadable() && each->name.starts_with(beforeDeployName) &&
+        ++deploys > keptDeploySnapshots)
+      expired.push_back(*each);
+  }
   return expired;
+}
+
+bool outweighsNewest(const Snapshot& dump, const SnapshotList& all) {
+  const Snapshot* newest = findSnapshot(all, "latest");
+  return newest && dump.size / 2 > newest->size;
 }
 
 void writeSnapshot(base::JsonWriter& json, const Snapshot& snapshot) {

@@ -16,6 +16,9 @@
 namespace storage {
 
 inline constexpr const char* beforeRestoreName = "before-restore";
+// The snapshots before the revisions of a stack. Unlike other named ones, the oldest expire.
+inline constexpr const char* beforeDeployName = "before-deploy";
+inline constexpr size_t keptDeploySnapshots = 10;
 
 struct Snapshot {
   std::string id;
@@ -59,6 +62,10 @@ const Snapshot* findSnapshot(const SnapshotList& all, std::string_view reference
 // ones from `manualSinceMs` on stay.
 SnapshotList expiredSnapshots(const SnapshotList& all,
                               std::span<const labels::Retention> retentions, int64_t manualSinceMs);
+
+// Returns whether the dump is more than twice as large as the newest one. It then does not expire,
+// because the database may have started on an empty disk.
+bool outweighsNewest(const Snapshot& dump, const SnapshotList& all);
 
 // Both are for a request to another node.
 void writeSnapshot(base::JsonWriter& json, const Snapshot& snapshot);

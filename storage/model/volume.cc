@@ -74,7 +74,49 @@ bool isSafeId(std::string_view id) {
          id.find_first_not_of("0123456789abcdefghijklmnopqrstuvwxyz") == id.npos;
 }
 
+void readDefinition(Volume& volume) {
+  const rapidjson::Document json = base::parseJson(volume.definition);
+  if (const rapidjson::Value* each = base::member(json, "Directory")) {
+    volume.kind = Volume::Kind::directory;
+    volume.directory = {std::string(base::text(*each, "Path")),
+                        std::string(base::text(*each, "RealPath")),
+                        std::string(base::text(*each, "MountPoint")), base::texts(*each, "Mounts")};
+  } else if (const rapidjson::Value* dump = base::member(json, "Dump")) {
+    volume.kind = Volume::Kind::dump;
+    volume.dumpPreset = base::text(*dump, "Preset");
+  }
+}
+
 }  // namespace
+
+// The driver's options make earlier releases treat it as protected.
+void defineDirectory(Volume& volume, HostDirectory directory) {
+  base::JsonWriter json;
+  json.object().member("Name", volume.name).member("Driver", "local").object("DriverOpts");
+  json.member("type", "none").member("o", "bind").member("device", directory.realPath).endObject();
+  json.object("Directory").member("Path", directory.path).member("RealPath", directory.realPath);
+  json.member("MountPoint", directory.mountPoint).members("Mounts", directory.mounts);
+  volume.definition = json.endObject().endObject().text();
+  volume.kind = Volume::Kind::directory;
+  volume.directory = std::move(directory);
+  volume.isExternal = true;
+}
+
+void defineDump(Volume& volume, std::string preset, bool isProtected) {
+  base::JsonWriter json;
+  json.object().member("Name", volume.name).member("Driver", "local").object("Labels");
+  if (isProtected) json.member("io.drover.protected", "true");
+  json.endObject().object("Dump").member("Preset", preset);
+  volume.definition = json.endObject().endObject().text();
+  volume.kind = Volume::Kind::dump;
+  volume.dumpPreset = std::move(preset);
+  volume.isExternal = true;
+}
+
+bool isProtectedDump(const Volume& volume) {
+  return base::textMap(base::parseJson(volume.definition), "Labels")
+      .contains("io.drover.protected");
+}
 
 labels::Labels Volume::effectiveLabels() const {
   labels::Labels all = overrides;
@@ -130,11 +172,18 @@ void derivePolicy(Volume& volume) {
   volume.policy = decoded.problem ? labels::StoragePolicy() : std::move(decoded.policy);
   if (volume.isExternal && (volume.policy.moves || volume.policy.failsOver())) {
     volume.policyError =
-        "a volume with driver options never moves; if every node can mount it, create it with "
-        "the label io.drover.shared=true";
+        volume.kind == Volume::Kind::volume
+            ? "a volume with driver options never moves; if every node can mount it, create it "
+              "with the label io.drover.shared=true"
+            : "a directory or a dump neither moves nor fails over";
     volume.policy.moves = false;
     volume.policy.maxLoss = {};
   }
+  if (!volume.isDump()) return;
+  volume.policy.replicas = 0;
+  volume.policy.syncInterval = {};
+  volume.policy.consistency = labels::Consistency::none;
+  volume.policy.isAlone = true;
 }
 
 std::string encodeVolume(const Volume& volume) {
@@ -231,7 +280,9 @@ std::optional<Volume> decodeVolume(std::string_view id, std::string_view text) {
     isValid = readHandover(*each, volume.handover.emplace()) && isValid;
   if (const rapidjson::Value* each = base::member(json, "restore"))
     isValid = readRestore(*each, volume.restore.emplace()) && isValid;
-  if (!isValid) return std::nullopt;
+  readDefinition(volume);
+  if (!isValid || (volume.isDirectory() && !volume.directory.realPath.starts_with('/')))
+    return std::nullopt;
   derivePolicy(volume);
   return volume;
 }

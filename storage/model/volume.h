@@ -83,7 +83,19 @@ inline Restore restoreIntoNew(std::string source, std::string snapshot, std::str
   return {Restore::Phase::writing, std::move(source), std::move(snapshot), std::move(target), true};
 }
 
+// Where a directory of a host is (storage/replication/locate.h).
+struct HostDirectory {
+  std::string path;                      // as containers mount it
+  std::string realPath = {};             // without links
+  std::string mountPoint = {};           // of the file system that holds it
+  std::vector<std::string> mounts = {};  // the mount points below it, which are not followed
+  bool operator==(const HostDirectory&) const = default;
+};
+
 struct Volume {
+  // A directory is named NODE:PATH, and a dump PROJECT/SERVICE.dump. No engine has either.
+  enum class Kind : uint8_t { volume, directory, dump };
+
   std::string id, name;
   std::string home;
   uint64_t epoch = 1;          // raised with each change of the home
@@ -113,10 +125,17 @@ struct Volume {
   std::string backupId;                      // names its repository on a target
   std::set<std::string> initializedTargets;  // IDs of the targets that have that repository
 
+  // Derived from the definition, which earlier releases keep unchanged when they edit the object.
+  Kind kind = Kind::volume;
+  HostDirectory directory;
+  std::string dumpPreset;
+
   // Derived from the labels. If they contradict each other, the policy is that of validLabels.
   labels::StoragePolicy policy;
   std::string policyError;
 
+  bool isDirectory() const { return kind == Kind::directory; }
+  bool isDump() const { return kind == Kind::dump; }
   labels::Labels effectiveLabels() const;
   bool hasRole(const std::string& node, Role role) const;
   // Whether that node's engine has a volume of this name that is no longer this volume.
@@ -127,6 +146,12 @@ struct Volume {
   // Returns the nodes that can have snapshots, replicas first.
   std::vector<std::string> snapshotNodes() const;
 };
+
+// These set the definition, and what is derived from it. The name must be set.
+void defineDirectory(Volume& volume, HostDirectory directory);
+void defineDump(Volume& volume, std::string preset, bool isProtected);
+// Whether a dump was ever taken of a container that members may not use.
+bool isProtectedDump(const Volume& volume);
 
 // Sets `policy`, `policyError` and `validLabels`.
 void derivePolicy(Volume& volume);

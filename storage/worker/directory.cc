@@ -15,15 +15,18 @@ Directory::Directory(catalog::ObjectStore& store, catalog::RecordFeed& feed) : s
   feed.onMembership({nullptr, [this] {
                        volumes_.clear();
                        byName_.clear();
+                       directories_.clear();
                        leads_.clear();
                      }});
 }
 
 void Directory::notify() {
   byName_.clear();
+  directories_.clear();
   leads_.clear();
   for (const auto& [id, volume] : volumes_) {
     if (!volume.removed) byName_.emplace(volume.name, &volume);
+    if (!volume.removed && volume.isDirectory()) directories_.push_back(&volume);
     if (!volume.handover) continue;
     for (const std::string& each : volume.handover->volumes) {
       const bool isCommitted = volume.handover->phase == Handover::Phase::committed;
@@ -37,6 +40,12 @@ void Directory::notify() {
 const Volume* Directory::find(const std::string& id) const {
   const auto found = volumes_.find(id);
   return found == volumes_.end() ? nullptr : &found->second;
+}
+
+std::vector<const Volume*> Directory::directoriesOn(std::string_view node) const {
+  std::vector<const Volume*> all = directories_;
+  std::erase_if(all, [node](const Volume* each) { return each->home != node; });
+  return all;
 }
 
 const Volume& Directory::get(const std::string& id) const {

@@ -21,6 +21,8 @@ class Directory {
   // By ID, including removed volumes.
   const std::map<std::string, Volume>& all() const { return volumes_; }
   const Volume* find(const std::string& id) const;
+  // Returns the protected directories of that node.
+  std::vector<const Volume*> directoriesOn(std::string_view node) const;
   // Throws base::ApiError.
   const Volume& get(const std::string& id) const;
   // Returns the volume that has this name now.
@@ -50,6 +52,7 @@ class Directory {
   catalog::ObjectStore& store_;
   std::map<std::string, Volume> volumes_;
   std::map<std::string, const Volume*, std::less<>> byName_;
+  std::vector<const Volume*> directories_;
   std::map<std::string, const Volume*> leads_;  // by the ID of each volume in a handover
   std::map<std::string, uint64_t> promoted_;    // epochs, by the lead's ID
   std::vector<std::function<void()>> listeners_;

@@ -50,9 +50,9 @@ void Exec::readInto(Sink sink) {
   reader_.spawn(read(std::move(sink)));
 }
 
-void Exec::ignoreOutput() {
+void Exec::readForeign(Sink sink) {
   output_.ignoresStderr = true;
-  readInto(nullptr);
+  readInto(std::move(sink));
 }
 
 base::Task<> Exec::read(Sink sink) {
@@ -102,9 +102,14 @@ base::Task<Report> Exec::expect(std::string word) {
   co_return report;
 }
 
+base::Task<> Exec::outputEnded() {
+  while (failure_.empty() && !hasEnded_) co_await nextSignal(loop_, changed_);
+  if (!failure_.empty()) throw std::runtime_error(failure_);
+}
+
 base::Task<uint64_t> Exec::exitStatus() {
   connection_->stream->shutdownWrite();
-  while (failure_.empty() && !hasEnded_) co_await nextSignal(loop_, changed_);
+  co_await outputEnded();
   while (failure_.empty()) {
     const catalog::NodeReply reply =
         co_await worker_.client.get(worker_.node, "/exec/" + id_ + "/json");

@@ -30,8 +30,9 @@ class Exec {
   // Starts to read the output. `sink` gets stdout, which is dropped without one.
   using Sink = std::function<base::Task<>(std::string bytes)>;
   void readInto(Sink sink);
-  // The same for another program than drover-volume, whose stderr is dropped too.
-  void ignoreOutput();
+  // The same for another program than drover-volume, whose stderr has no status lines.
+  void readForeign(Sink sink);
+  void ignoreOutput() { readForeign(nullptr); }
   // Stops that. The sink is no longer used afterwards.
   void stopReading() { reader_.cancelAll(); }
 
@@ -40,6 +41,8 @@ class Exec {
 
   // Waits for the next status line, which must be `word`.
   base::Task<Report> expect(std::string word);
+  // Waits for the end of the output, and leaves stdin open.
+  base::Task<> outputEnded();
   // For other programs than drover-volume: waits for the end, and returns the exit status.
   base::Task<uint64_t> exitStatus();
 
@@ -52,6 +55,7 @@ class Exec {
     onFailure_ = std::move(listener);
   }
   const std::string& messages() const { return output_.messages; }
+  const std::string& stderrEnd() const { return output_.stderrEnd; }
   const std::set<std::string>& corruptPacks() const { return output_.corruptPacks; }
 
  private:

@@ -10,7 +10,7 @@ namespace storage {
 namespace {
 
 constexpr size_t streamHeaderSize = 8, maxStatusLine = 600, maxKeptLines = 3, maxReports = 64;
-constexpr size_t packIdSize = 64, maxCorruptPacks = 200;
+constexpr size_t packIdSize = 64, maxCorruptPacks = 200, maxStderrEnd = 4096;
 
 // The line is "pack ID contains 2 errors: ...".
 std::string_view corruptPackIn(std::string_view line) {
@@ -40,6 +40,10 @@ std::string ExecOutput::push(std::string_view bytes) {
     }
     left_ -= piece.size();
     if (isStdout_) out.append(piece);
+    if (!isStdout_ && ignoresStderr) {
+      stderrEnd.append(piece);
+      stderrEnd.erase(0, stderrEnd.size() - std::min(stderrEnd.size(), maxStderrEnd));
+    }
     if (isStdout_ || ignoresStderr) continue;
     for (char each : piece) {
       if (each == '\n') {

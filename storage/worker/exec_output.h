@@ -26,6 +26,7 @@ class ExecOutput {
   std::string push(std::string_view bytes);
 
   bool ignoresStderr = false;
+  std::string stderrEnd;  // the last 4 KiB, if it is ignored otherwise
   std::deque<Report> reports;
   std::string error;                   // of an "@error" line
   std::string messages;                // the last other lines, joined with "; "

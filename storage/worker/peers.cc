@@ -1,6 +1,7 @@
 #include "storage/worker/peers.h"
 
 #include "base/json.h"
+#include "cluster/catalog/unknown_route.h"
 
 namespace storage {
 namespace {
@@ -41,7 +42,7 @@ base::Task<std::string> Peers::call(std::string node, std::string operation, std
   catalog::NodeReply reply = co_await catalog::postToPeer(
       causality_, peer, "/drover/v1/storage/" + operation, std::move(request), timeout);
   if (reply.done) co_return std::move(reply.body);
-  if (reply.status == 403 || reply.why() == "page not found")
+  if (catalog::isUnknownRoute(reply) || reply.why() == "page not found")
     throw base::ApiError(409, "node " + peer.name + " does not support this; upgrade its droverd");
   throw base::ApiError(reply.status ? reply.status : 503, reply.why());
 }

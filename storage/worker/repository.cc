@@ -5,6 +5,7 @@
 #include "base/digest.h"
 #include "base/rfc3339.h"
 #include "labels/text.h"
+#include "storage/model/bind_mounts.h"
 #include "storage/model/restic_key.h"
 
 namespace storage {
@@ -37,6 +38,13 @@ base::Task<> reportPercentage(Progress progress, std::string activity, std::stri
 
 Exec::Sink percentageTo(Progress progress, std::string activity) {
   return std::bind_front(reportPercentage, std::move(progress), std::move(activity));
+}
+
+Arguments backupArguments(const Snapshot& snapshot, const std::string& volumeName) {
+  std::string time = base::rfc3339(milliseconds(snapshot.timeMs)).substr(0, 19);
+  time[10] = ' ';
+  return words("backup", "--host=drover", "--group-by=host", "--time=" + time,
+               "--tag=" + tagsOf(snapshot, volumeName));
 }
 
 std::string literalPattern(std::string_view path) {
@@ -123,6 +131,7 @@ base::Task<std::unique_ptr<Exec>> Repository::start(Run run) {
   command.insert(command.end(), run.options.begin(), run.options.end());
   command.insert(command.end(), {"--", "/restic"});
   command.insert(command.end(), run.arguments.begin(), run.arguments.end());
+  command.insert(command.end(), run.operands.begin(), run.operands.end());
   std::unique_ptr<Exec> exec = co_await startProgram(*worker_, std::move(command));
   exec->readInto(std::move(run.sink));
   for (const std::string& each : run.variables) co_await exec->command(each);
@@ -236,16 +245,33 @@ base::Task<std::string> Repository::list() {
   co_return json;
 }
 
-base::Task<std::unique_ptr<Exec>> Repository::startBackup(std::string parent,
-                                                          const std::string& volumeName,
+base::Task<std::unique_ptr<Exec>> Repository::startBackup(std::string parent, const Volume& volume,
                                                           const Snapshot& snapshot,
                                                           Progress progress) {
-  std::string time = base::rfc3339(milliseconds(snapshot.timeMs)).substr(0, 19);
-  time[10] = ' ';
-  return start({.arguments = words("backup", "volume", "--host=drover", "--group-by=host",
-                                   "--time=" + time, "--tag=" + tagsOf(snapshot, volumeName)),
+  Arguments arguments = backupArguments(snapshot, volume.name);
+  arguments.insert(arguments.begin() + 1, "volume");
+  const std::string exclusions = exclusionsOf(volume);
+  // restic would also look for a name in the path of the parent.
+  for (const labels::Part& each : labels::parts(exclusions, '\n')) {
+    const std::string root = parent + (each.text.starts_with('/') ? "/volume" : "/volume/**/");
+    if (!each.text.empty()) arguments.push_back(("--exclude=" + root).append(each.text));
+  }
+  return start({.arguments = std::move(arguments),
                 .options = words("directory=" + parent, "readsTree=1", workers_->minFree()),
                 .sink = percentageTo(std::move(progress), "Saving the snapshot")});
+}
+
+base::Task<std::unique_ptr<Exec>> Repository::startDump(const Snapshot& snapshot) {
+  Arguments arguments = backupArguments(snapshot, "");
+  arguments.insert(arguments.end(), {"--stdin-filename=dump", "--stdin-from-command"});
+  return start({.arguments = std::move(arguments),
+                .options = words("passesInput=1", "readsTree=1", workers_->minFree()),
+                .operands = words("--", "/drover-volume", "feed")});
+}
+
+base::Task<> Repository::readDump(std::string id, Exec::Sink sink) {
+  Run run{.arguments = words("dump", "--no-lock", id, "/dump"), .sink = std::move(sink)};
+  co_await execute(std::move(run));
 }
 
 base::Task<> Repository::finishBackup(std::unique_ptr<Exec> backup) {

@@ -55,8 +55,10 @@ class Repository {
 
   // Saves the directory `volume` in `parent`. The backup has locked the replica when the first
   // step returns.
-  base::Task<std::unique_ptr<Exec>> startBackup(std::string parent, const std::string& volumeName,
+  base::Task<std::unique_ptr<Exec>> startBackup(std::string parent, const Volume& volume,
                                                 const Snapshot& snapshot, Progress progress);
+  // Saves the frames that are then written to the process (storage/replication/supervisor.h).
+  base::Task<std::unique_ptr<Exec>> startDump(const Snapshot& snapshot);
   base::Task<> finishBackup(std::unique_ptr<Exec> backup);
   // Saves one file.
   base::Task<> saveFile(std::string name, std::string content);
@@ -67,6 +69,8 @@ class Repository {
   base::Task<> restore(std::string id, std::string parent, Progress progress,
                        std::string path = {});
   base::Task<> dump(std::string id, std::string path, Exec::Sink sink);
+  // Reads what startDump() has saved.
+  base::Task<> readDump(std::string id, Exec::Sink sink);
   base::Task<bool> hasDirectory(std::string id, std::string path);
   // `from` is the directory of a repository in the store.
   base::Task<> copyFrom(Arguments ids, std::string from = localRepository);
@@ -95,6 +99,7 @@ class Repository {
   struct Run {
     Arguments arguments;
     Arguments options = {};    // of `drover-volume run`
+    Arguments operands = {};   // after all flags
     Arguments variables = {};  // see storage/replication/supervisor.h
     Exec::Sink sink = nullptr;
     bool mayBeMissing = false;

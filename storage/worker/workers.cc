@@ -88,6 +88,8 @@ std::string createBody(const WorkerSpec& spec) {
     const bool isBind = each.source.starts_with('/');
     json.object().member("Type", isBind ? "bind" : "volume").member("Source", each.source);
     json.member("Target", each.target).member("ReadOnly", each.isReadOnly);
+    if (isBind && each.target == livePath)
+      json.object("BindOptions").member("NonRecursive", true).endObject();
     if (!isBind) json.object("VolumeOptions").member("NoCopy", true).endObject();
     json.endObject();
   }
@@ -99,6 +101,10 @@ std::string createBody(const WorkerSpec& spec) {
 std::string workerName(const std::string& volumeId) {
   if (!isPlainName(volumeId)) throw base::ApiError(400, "invalid volume ID");
   return std::string(docker::internalPrefix) + volumeId;
+}
+
+const std::string& liveSourceOf(const Volume& volume) {
+  return volume.isDirectory() ? volume.directory.realPath : volume.name;
 }
 
 Workers::Workers(catalog::Context& context, const Directory& volumes, Peers& peers,
@@ -130,12 +136,15 @@ base::Task<std::string> Workers::ensureHere(std::string request) {
   const Volume* volume = volumes_.find(id);
   const Handover* handover = volume ? volumes_.handoverOf(*volume) : nullptr;
   const bool isArriving = handover && handover->to == peers_.self() && volumes_.isHeld(*volume);
-  if (volume && !isArriving &&
+  const WorkerSpec storeOnly = spec;
+  const bool isDirectory = volume && volume->isDirectory();
+  if (volume && !isArriving && !volume->isDump() &&
       ((volume->home == peers_.self() && !volume->removed) || volume->isLeftOn(peers_.self()))) {
-    const WorkerMount live{volume->name, livePath, true};
+    const WorkerMount live{liveSourceOf(*volume), livePath, true};
     // The engine would create a missing volume.
-    const std::optional<std::string> exists = co_await inspectVolume(live.source);
-    if (exists) spec.mounts.push_back(live);
+    std::optional<std::string> exists;
+    if (!isDirectory) exists = co_await inspectVolume(live.source);
+    if (exists || isDirectory) spec.mounts.push_back(live);
   }
 
   const catalog::NodeReply found =
@@ -145,10 +154,18 @@ base::Task<std::string> Workers::ensureHere(std::string request) {
   const std::string startedAt(base::text(state, "StartedAt"));
   const std::string seen = std::exchange(startedAt_[id], startedAt);
   if (!seen.empty() && seen != startedAt) checked_.erase(id);
-  if (base::text(state, "Status") == "running" && isWorker(json, spec)) co_return "{}";
+  // The snapshots of a missing directory stay readable. checkHome() replaces such a worker.
+  if (base::text(state, "Status") == "running" &&
+      (isWorker(json, spec) || (isDirectory && isWorker(json, storeOnly))))
+    co_return "{}";
   if (found.status != 404) co_await remove(name);
   checked_.erase(id);
   startedAt_.erase(id);
+  if (isDirectory) {
+    const std::string error = co_await errorOf(createAndStart(name, createBody(spec)));
+    if (error.empty()) co_return "{}";
+    spec = storeOnly;
+  }
   co_await createAndStart(name, createBody(spec));
   co_return "{}";
 }
@@ -179,6 +196,7 @@ base::Task<std::string> Workers::startJobHere(std::string request) {
   for (const WorkerMount& each : spec.mounts) onJobVolume_(each.source);
   if (!directory.empty())
     spec.mounts.push_back({directory, targetPath, base::isTrue(needs, "ReadOnly")});
+  spec.isHostRoot = directory == "/";
   if (base::isTrue(needs, "EngineVolumes")) {
     const std::filesystem::path mountpoint = co_await mountpointOf(workerName(store));
     spec.mounts.push_back({mountpoint.parent_path().parent_path(), engineVolumesPath});

@@ -33,12 +33,14 @@ std::string workerName(const std::string& volumeId);
 
 struct JobNeeds {
   std::string store = {};      // a volume's ID
-  std::string volume = {};     // the name of a volume to write to
+  std::string volume = {};     // the name of a volume to write to, or a directory of the host
   std::string directory = {};  // of the host, at targetPath
   bool isDirectoryReadOnly = false;
   bool hasNetwork = false;
   bool hasEngineVolumes = false;  // the directory of all volumes, to rename files between two
 };
+// Returns JobNeeds::volume for it.
+const std::string& liveSourceOf(const Volume& volume);
 
 class Workers {
  public:

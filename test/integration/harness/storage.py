@@ -169,7 +169,8 @@ class Volume:
         return eventually(met, lambda: f"{what}: {self.status()}", timeout)
 
     def snapshots(self, backups=False):
-        listed = self.site.via.api.get(f"/drover/volumes/{self.name}/snapshots" + ("?backups=1" if backups else ""))
+        reference = self.status()["ID"] if "/" in self.name else self.name
+        listed = self.site.via.api.get(f"/drover/volumes/{reference}/snapshots" + ("?backups=1" if backups else ""))
         assert listed.status == 200, listed.body
         return listed.json()["Snapshots"]
 
@@ -258,7 +259,7 @@ class Site:
         self._off = []
         self._numbers = itertools.count(1)
 
-    def form(self, min_free=1, keep_manual="0s", fence_after="2s"):
+    def form(self, *more, min_free=1, keep_manual="0s", fence_after="2s"):
         """Replaces the cluster with a new one, on empty engines. By default, manual snapshots expire like others."""
         self.close()
         folder = Path(tempfile.mkdtemp(prefix="s", dir=self._workdir))
@@ -267,7 +268,8 @@ class Site:
         hook.write_text(f'#!/bin/sh\necho "$1 $2" >>{self._heard}\n')
         hook.chmod(0o755)
         args = (f"--storage-min-free={min_free}", f"--storage-keep-manual={keep_manual}",
-                f"--fence-after={fence_after}", f"--hooks=exec={hook}", f"--metrics-listen={METRICS}")  # fmt: skip
+                f"--fence-after={fence_after}", f"--hooks=exec={hook}", f"--metrics-listen={METRICS}",
+                *more)  # fmt: skip
         self.nodes = [Node(host, folder / str(host.number), self._config_dir, args) for host in self.lab.hosts]
         self.broken = True
         form([each.start() for each in self.nodes])
@@ -310,6 +312,9 @@ class Site:
         tidy(self.nodes)
         for volume in self.docker("volume", "ls", "--quiet").split():
             eventually(lambda: self.via.cli("volume", "rm", "--force", volume).returncode == 0, f"{volume} is removed")
+        for each in self.volumes():
+            eventually(lambda: self.via.api.call("DELETE", f"/drover/volumes/{each['ID']}").status in (204, 404),
+                       each["Name"])  # fmt: skip
         for target in self.via.api.get("/drover/backup/targets").json():
             self.drover("backup", "target", "rm", "-f", target["Name"])
         self.broken = False

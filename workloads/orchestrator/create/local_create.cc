@@ -16,6 +16,7 @@
 #include "docker/image_reference.h"
 #include "docker/version.h"
 #include "labels/preview_label.h"
+#include "labels/storage_policy.h"
 #include "workloads/orchestrator/create/member_references.h"
 #include "workloads/orchestrator/create/rancher_dns.h"
 #include "workloads/orchestrator/images/image_rules.h"
@@ -152,7 +153,9 @@ base::Task<CreateAttempt> LocalCreate::create(const CreateOrder& order) {
     made.reply = refused(404, "No such image: " + asked.policy.image);
     co_return made;
   }
-  const bool hasVolumes = volumeProvider_ && !asked.policy.volumes.empty();
+  const bool hasVolumes =
+      volumeProvider_ &&
+      (!asked.policy.volumes.empty() || asked.policy.labels.contains(labels::snapshotPathsLabel));
   if (hasVolumes) {
     const base::Status prepared = co_await volumeProvider_->prepare(order);
     if (!prepared.ok()) {

@@ -1,0 +1,217 @@
+#include "storage/jobs/directory_adoption.h"
+
+#include "base/digest.h"
+#include "docker/mount_source.h"
+#include "storage/jobs/label_sources.h"
+
+namespace storage {
+namespace {
+
+constexpr std::string_view unprotectedRecords = "unprotected/";
+constexpr std::chrono::minutes examineAgainAfter(10);
+
+std::string unprotectedKey(const std::string& path) {
+  return std::string(unprotectedRecords) + base::sha256(path).substr(0, 24);
+}
+
+}  // namespace
+
+std::vector<UnprotectedDirectory> unprotectedDirectories(const Site& site) {
+  std::vector<UnprotectedDirectory> all;
+  if (!site.context.nodes.clustered()) return all;
+  for (const cluster::Node& node : site.context.nodes.nodes()) {
+    site.context.records.eachOf(node.id, unprotectedRecords, [&](const auto&, const auto& record) {
+      const rapidjson::Document json = base::parseJson(record.value);
+      all.push_back({std::string(base::text(json, "Name")), std::string(base::text(json, "Reason")),
+                     base::isTrue(json, "Skipped")});
+    });
+  }
+  return all;
+}
+
+DirectoryAdoption::DirectoryAdoption(Site& site, Adoption& adoption)
+    : site_(site),
+      adoption_(adoption),
+      chores_(site.context, controller_),
+      controller_(
+          site.context,
+          {.name = "storage-directories",
+           .delay = milliseconds(50),
+           .resync = std::chrono::minutes(1)},
+          [this] { reconcile(); },
+          [this] {
+            chores_.clear();
+            examined_.clear();
+            published_.clear();
+          }) {
+  const auto wake = [this](const cluster::NodeId& owner) {
+    if (owner == site_.context.nodes.self() &&
+        (hasSeenLabel_ || !site_.volumes.directoriesOn(owner.text()).empty()))
+      controller_.wake();
+  };
+  site.context.feed.on(catalog::containerKind,
+                       {[this, wake](const auto& record) {
+                          if (catalog::findLabel(record.value.labels, labels::snapshotPathsLabel))
+                            hasSeenLabel_ = true;
+                          if (!record.value.binds.empty()) wake(record.owner);
+                        },
+                        [wake](const cluster::NodeId& owner, const std::string&) { wake(owner); }});
+  site.volumes.onChange([this] { controller_.wake(); });
+}
+
+// The newest container of each service speaks for it, and the newest service for a directory.
+DirectoryAdoption::Survey DirectoryAdoption::survey() const {
+  std::map<std::string, User> newest;
+  for (const auto& [id, entry] : site_.context.index.of(site_.context.nodes.self())) {
+    // The engine creates a missing directory when the container starts.
+    if (entry->second.state == "created" || entry->second.binds.empty()) continue;
+    const std::optional<User> user = recordedUser(site_, *entry);
+    if (!user || isOneOff(user->labels)) continue;
+    User& known = newest.emplace(sourceNameOf(user->labels, user->name), *user).first->second;
+    if (std::pair(user->created, user->isActive()) > std::pair(known.created, known.isActive()))
+      known = *user;
+  }
+  Survey found;
+  for (const auto& [source, user] : newest) {
+    found.sources.insert(source);
+    std::vector<std::string> earlier;
+    for (SelectedDirectory& each : selectedDirectories(user.labels, user.binds)) {
+      Wanted wanted{
+          {std::move(each.labels), source, projectOf(user.labels)}, each.isExplicit, user.created};
+      for (const std::string& other : earlier) {
+        if (docker::isWithin(each.source, other)) wanted.outer.push_back(other);
+      }
+      earlier.push_back(each.source);
+      Wanted& known = found.wanted.emplace(each.source, wanted).first->second;
+      if (wanted.created > known.created) known = std::move(wanted);
+    }
+  }
+  return found;
+}
+
+const Volume* DirectoryAdoption::objectAt(const std::string& path) const {
+  const auto examined = examined_.find(path);
+  for (const Volume* each : site_.volumes.directoriesOn(site_.peers.self())) {
+    const HostDirectory& place = each->directory;
+    if (place.path == path || place.realPath == path ||
+        (examined != examined_.end() && examined->second.realPath == place.realPath))
+      return each;
+  }
+  return nullptr;
+}
+
+std::string DirectoryAdoption::selectorOf(const Volume& directory) const {
+  for (const auto& [path, wanted] : survey().wanted) {
+    const Volume* object = objectAt(path);
+    if (object && object->id == directory.id) return wanted.source.name;
+  }
+  return {};
+}
+
+void DirectoryAdoption::reconcile() {
+  const std::vector<const Volume*> existing = site_.volumes.directoriesOn(site_.peers.self());
+  const std::optional<cluster::Node> self = site_.peers.find(site_.peers.self());
+  if ((!hasSeenLabel_ && existing.empty()) || !self || !self->complete) return;
+  // A node that was away must first learn of the objects that exist.
+  if (!site_.context.leadership.isSynced(site_.context.leadership.enteredAt() +
+                                         std::chrono::seconds(10)))
+    return controller_.wakeAfter(std::chrono::seconds(1));
+  const Survey found = survey();
+  std::erase_if(examined_, [&](const auto& each) { return !found.wanted.contains(each.first); });
+  std::map<const Volume*, const Wanted*> selected;
+  for (const auto& [path, wanted] : found.wanted) {
+    if (const Volume* object = objectAt(path)) {
+      const Wanted*& known = selected.emplace(object, &wanted).first->second;
+      if (wanted.created > known->created) known = &wanted;
+    } else if (!examined_.contains(path) || site_.context.loop.now() >= examined_[path].until) {
+      auto report = [this, path = path](const std::string& error) {
+        if (!error.empty()) publish(path, error, false);
+      };
+      chores_.run("adopt " + path, examine(path, wanted), report, std::chrono::seconds(5));
+    }
+  }
+  for (const std::string& path : std::set(published_)) {
+    if (!found.wanted.contains(path) || objectAt(path)) publish(path, "", false);
+  }
+  for (const Volume* each : existing) {
+    // The labels outlive their container, until one with its name comes without them.
+    if (!selected.contains(each) && !found.sources.contains(each->labelSource)) continue;
+    Adoption::LabelSource source;
+    if (selected.contains(each)) source = selected[each]->source;
+    if (source.differsFrom(*each))
+      chores_.run("relabel " + each->name, adoption_.relabel(each->id, std::move(source)));
+  }
+}
+
+base::Task<> DirectoryAdoption::examine(std::string path, Wanted wanted) {
+  const LocatedPath located = co_await locatePath(site_, path);
+  // The snapshots of an outer directory have it, unless a link or a mount leads out of that.
+  bool isCovered = false;
+  for (const std::string& each : wanted.outer) {
+    if (!objectAt(each) && !examined_.contains(each) && !published_.contains(each))
+      co_return co_await base::sleepFor(site_.context.loop, milliseconds(200));
+    const Volume* outer = objectAt(each);
+    isCovered =
+        isCovered || (outer && overlapOf(*outer, located.directory.realPath) == Overlap::inside);
+  }
+  if (!isCovered && located.refusal.empty()) co_await adopt(located, std::move(wanted.source));
+  examined_[path] = {site_.context.loop.now() + examineAgainAfter, located.directory.realPath};
+  publish(path, isCovered ? "" : located.refusal, !wanted.isExplicit);
+}
+
+void DirectoryAdoption::publish(const std::string& path, const std::string& reason,
+                                bool isSkipped) {
+  if (reason.empty()) {
+    if (published_.erase(path) > 0) site_.context.records.erase(unprotectedKey(path));
+    return;
+  }
+  const UnprotectedDirectory record{directoryName(site_, path), reason, isSkipped};
+  site_.context.records.put(unprotectedKey(path), base::encodeJson(record));
+  if (published_.insert(path).second && !isSkipped)
+    site_.context.log.warn("cannot protect a directory", {{"path", path}, {"reason", reason}});
+}
+
+base::Task<std::string> DirectoryAdoption::adopt(LocatedPath located,
+                                                 Adoption::LabelSource source) {
+  const base::KeyedLock::Guard lock = co_await site_.locks.acquire("adopt", "directories");
+  for (const std::string& spelling : {located.directory.path, located.directory.realPath}) {
+    if (const Volume* known = objectAt(spelling)) co_return known->id;
+  }
+  Volume volume;
+  volume.name = directoryName(site_, located.directory.path);
+  if (!located.refusal.empty()) throw base::ApiError(400, located.refusal);
+  if (site_.volumes.named(volume.name))
+    throw base::ApiError(409, "an earlier node of this name has the snapshots of " + volume.name +
+                                  "; get its files back with \"docker drover volume restore " +
+                                  volume.name + " --to-path " + located.directory.path +
+                                  "\", or give them up with \"docker drover volume rm\"");
+  if (!located.exists) throw base::ApiError(404, "no such directory: " + volume.name);
+  defineDirectory(volume, located.directory);
+  volume.containerLabels = std::move(source.labels);
+  volume.labelSource = std::move(source.name);
+  volume.project = std::move(source.project);
+  const std::string name = volume.name;
+  co_return co_await adoption_.adopt(name, std::move(volume));
+}
+
+// A helper that cannot run, as without restic, is reported later and stops no container.
+base::Task<> DirectoryAdoption::admit(const orchestrator::CreateOrder& order) {
+  const std::map<std::string, std::string> mounts = order.request.mountTargets();
+  const labels::PathSelection selection = labels::pathSelectionOf(order.asked.policy.labels);
+  for (const std::string& target : selection.paths) {
+    const auto mount = mounts.find(target);
+    if (mount == mounts.end() || !mount->second.starts_with('/') || objectAt(mount->second))
+      continue;
+    std::string refusal;
+    try {
+      const LocatedPath located = co_await locatePath(site_, mount->second);
+      refusal = located.refusal;
+    } catch (const std::exception& error) {
+      site_.context.log.debug("cannot examine a directory", {{"reason", error.what()}});
+    }
+    if (!refusal.empty())
+      throw base::ApiError(400, std::string(labels::snapshotPathsLabel) + ": " + refusal);
+  }
+}
+
+}  // namespace storage

@@ -1,0 +1,66 @@
+#pragma once
+
+// Protects the directories of this host that containers select with io.drover.snapshot.paths, and
+// follows those labels. The containers themselves are not changed.
+
+#include <map>
+#include <string>
+
+#include "storage/jobs/adoption.h"
+#include "storage/jobs/host_paths.h"
+
+namespace storage {
+
+// A node has the record unprotected/HASH for each selected directory that it cannot protect.
+struct UnprotectedDirectory {
+  std::string name, reason;
+  bool isSkipped = false;  // only `all` has selected it, and it is no directory of an application
+  void fields(base::Fields& f) { f("Name", name)("Reason", reason)("Skipped", isSkipped); }
+};
+std::vector<UnprotectedDirectory> unprotectedDirectories(const Site& site);
+
+class DirectoryAdoption {
+ public:
+  DirectoryAdoption(Site& site, Adoption& adoption);
+
+  // Gives the directory its object, unless it has one under any spelling, and returns its ID.
+  // Throws base::ApiError.
+  base::Task<std::string> adopt(LocatedPath located, Adoption::LabelSource source);
+  // Throws base::ApiError if a new container names a path that can have no snapshots.
+  base::Task<> admit(const orchestrator::CreateOrder& order);
+  // Whether a selected directory is about to get its object.
+  bool isBusy() const { return controller_.hasTasks(); }
+  // Returns the name of a container that selects the directory, or an empty string.
+  std::string selectorOf(const Volume& directory) const;
+
+ private:
+  struct Wanted {
+    Adoption::LabelSource source;
+    bool isExplicit = false;
+    int64_t created = 0;
+    std::vector<std::string> outer = {};  // the container's selected paths above it
+  };
+  struct Survey {
+    std::map<std::string, Wanted> wanted;  // by path
+    std::set<std::string> sources;         // of the labels of all containers with bind mounts
+  };
+  Survey survey() const;
+  const Volume* objectAt(const std::string& path) const;
+  void reconcile();
+  base::Task<> examine(std::string path, Wanted wanted);
+  void publish(const std::string& path, const std::string& reason, bool isSkipped);
+
+  Site& site_;
+  Adoption& adoption_;
+  bool hasSeenLabel_ = false;
+  struct Examined {
+    base::Time until;
+    std::string realPath;
+  };
+  std::map<std::string, Examined> examined_;  // the paths without an object of their own
+  std::set<std::string> published_;
+  Chores chores_;
+  catalog::Controller controller_;
+};
+
+}  // namespace storage

@@ -1,0 +1,166 @@
+#include "storage/model/dump.h"
+
+#include <algorithm>
+
+#include "storage/model/bind_mounts.h"
+
+namespace storage {
+namespace {
+
+// The presets read the variables of the official images inside the container. `printf` is built
+// into the shell, so no password becomes an argument of a process.
+constexpr const char* readVariable = R"sh(
+value() {
+  for name; do
+    eval "text=\${$name:-} file=\${${name}_FILE:-}"
+    if [ -z "$text" ] && [ -n "$file" ]; then text=$(cat "$file"); fi
+    if [ -n "$text" ]; then printf %s "$text"; return; fi
+  done
+}
+)sh";
+
+struct Preset {
+  const char *login, *dump, *ready, *load, *example;
+};
+
+// An image's setup runs a server that listens only on a socket. A new server already has the role
+// that loads the dump, so the errors of dropping and creating that role are expected.
+constexpr Preset postgresPreset{
+    R"sh(
+PGUSER=$(value POSTGRES_USER PGUSER) PGPASSWORD=$(value POSTGRES_PASSWORD PGPASSWORD)
+export PGUSER="${PGUSER:-postgres}" PGPASSWORD
+)sh",
+    "exec pg_dumpall --no-password --clean --if-exists --lock-wait-timeout=600000",
+    "exec pg_isready --host=127.0.0.1",
+    R"sh(
+errors=$(psql --no-password --no-psqlrc --set=VERBOSITY=verbose postgres 2>&1 >/dev/null) || exit
+! printf '%s\n' "$errors" | grep -E ':  [0-9A-Z]{5}: ' | grep -qvE ':  (0[01]...|42710|55006|2BP01): '
+)sh",
+    R"sh(sh -c 'psql -U "${POSTGRES_USER:-postgres}" postgres')sh"};
+
+// The system databases are left out, because they do not load into another version.
+constexpr Preset mysqlPreset{
+    R"sh(
+client=$(command -v mariadb || echo mysql) dumper=$(command -v mariadb-dump || echo mysqldump)
+admin=$(command -v mariadb-admin || echo mysqladmin)
+user=root MYSQL_PWD=$(value MARIADB_ROOT_PASSWORD MYSQL_ROOT_PASSWORD)
+if [ -n "$(value MARIADB_RANDOM_ROOT_PASSWORD MYSQL_RANDOM_ROOT_PASSWORD MARIADB_ROOT_PASSWORD_HASH)" ]; then
+  user=$(value MARIADB_USER MYSQL_USER) MYSQL_PWD=$(value MARIADB_PASSWORD MYSQL_PASSWORD)
+fi
+export MYSQL_PWD
+)sh",
+    R"sh(
+names=$("$client" --host=localhost --user="$user" --batch --raw --skip-column-names -e 'SHOW DATABASES') || exit
+set --
+while IFS= read -r name; do
+  case $name in '' | information_schema | performance_schema | mysql | sys | '#mysql50#'*) ;; *) set -- "$@" "$name" ;; esac
+done <<END
+$names
+END
+if [ $# = 0 ]; then echo "the server has no database that $user can read" >&2; exit 1; fi
+case $("$dumper" --help) in *set-gtid-purged*) gtid=--set-gtid-purged=OFF ;; *) gtid= ;; esac
+exec "$dumper" --host=localhost --user="$user" $gtid --single-transaction --routines --events \
+  --hex-blob --no-tablespaces --max-allowed-packet=1G --databases -- "$@"
+)sh",
+    R"sh(exec "$admin" --host=127.0.0.1 --user="$user" ping)sh",
+    R"sh(exec "$client" --host=localhost --user="$user" --binary-mode --max-allowed-packet=1G)sh",
+    R"sh(sh -c 'MYSQL_PWD="${MARIADB_ROOT_PASSWORD:-$MYSQL_ROOT_PASSWORD}" $(command -v mariadb || echo mysql) -u root')sh"};
+
+// The server of the image's setup listens only on 127.0.0.1.
+constexpr Preset mongodbPreset{
+    R"sh(
+user=$(value MONGO_INITDB_ROOT_USERNAME)
+tool() {
+  if [ -z "$user" ]; then exec "$@"; fi
+  exec "$@" --username="$user" --authenticationDatabase=admin --config=/dev/fd/3 3<<END
+password: '$(value MONGO_INITDB_ROOT_PASSWORD | sed "s/'/''/g")'
+END
+}
+)sh",
+    "tool mongodump --archive",
+    "tool mongodump --host=127.0.0.2 --db=admin --collection=system.version --archive",
+    "tool mongorestore --archive --drop --stopOnError", "mongorestore --archive --drop"};
+
+const Preset* presetNamed(const std::string& name) {
+  if (name.empty()) return nullptr;
+  return name == "postgres" ? &postgresPreset : name == "mongodb" ? &mongodbPreset : &mysqlPreset;
+}
+
+std::vector<std::string> presetCommand(const std::string& name, const char* Preset::*step) {
+  const Preset* preset = presetNamed(name);
+  if (!preset) return {};
+  return {"/bin/sh", "-c", std::string(readVariable) + preset->login + preset->*step};
+}
+
+// Without pipefail, "pg_dump | gzip" succeeds when pg_dump fails.
+std::vector<std::string> withPipefail(std::vector<std::string> command) {
+  if (command.size() != 3 || command[0] != "/bin/sh" || command[1] != "-c") return command;
+  return {"/bin/sh", "-c", R"sh(
+for shell in /bin/sh bash; do
+  if "$shell" -c 'set -o pipefail' 2>/dev/null; then exec "$shell" -o pipefail -c "$1"; fi
+done
+exec /bin/sh -c "$1")sh",
+          "sh", command[2]};
+}
+
+}  // namespace
+
+std::string dumpNameOf(const labels::Labels& container, const std::string& containerName) {
+  const auto label = [&](const char* key) {
+    return container.contains(key) ? container.at(key) : std::string();
+  };
+  std::string project = label("com.docker.stack.namespace");
+  std::string service = label("com.docker.swarm.service.name");
+  if (!service.empty()) {
+    if (!project.empty() && service.starts_with(project + "_"))
+      service.erase(0, project.size() + 1);
+    return (project.empty() ? "services" : project) + "/" + service + ".dump";
+  }
+  project = label("com.docker.compose.project");
+  service = label("com.docker.compose.service");
+  if (project.empty() || service.empty()) return "containers/" + containerName + ".dump";
+  return project + "/" + service + ".dump";
+}
+
+labels::Labels dumpLabelsOf(const labels::Labels& container) {
+  labels::Labels own = stationaryLabelsOf(container);
+  std::erase_if(own, [](const auto& each) {
+    return each.first.starts_with("io.drover.replica.") || each.first.ends_with(".consistency") ||
+           each.first.ends_with(".max-pause") || each.first.ends_with(".group");
+  });
+  return own;
+}
+
+std::vector<std::string> markedDumpCommand(const labels::Dump& dump, const std::string& endMark) {
+  std::vector<std::string> command =
+      dump.preset.empty() ? withPipefail(dump.command) : presetCommand(dump.preset, &Preset::dump);
+  command.insert(command.begin(),
+                 {"/bin/sh", "-c",
+                  R"sh("$@" </dev/null && printf %s )sh" + endMark + " && read -r line", "sh"});
+  return command;
+}
+
+std::vector<std::string> readinessCommand(const labels::Dump& dump) {
+  return presetCommand(dump.preset, &Preset::ready);
+}
+
+std::vector<std::string> loadCommand(const labels::Dump& dump) {
+  return dump.load.empty() ? presetCommand(dump.preset, &Preset::load) : withPipefail(dump.load);
+}
+
+std::string loadExample(const Volume& dump) {
+  const Preset* preset = presetNamed(dump.dumpPreset);
+  return "docker drover volume export " + (dump.removed ? dump.id : dump.name) +
+         " | docker exec -i CONTAINER " + (preset ? preset->example : "COMMAND");
+}
+
+std::string MarkedStream::push(std::string bytes) {
+  bytes.insert(0, held_);
+  const size_t known = bytes.size() - std::min(bytes.size(), mark_.size());
+  held_ = bytes.substr(known);
+  bytes.resize(known);
+  size_ += known;
+  return bytes;
+}
+
+}  // namespace storage

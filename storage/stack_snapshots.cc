@@ -1,0 +1,180 @@
+#include "storage/stack_snapshots.h"
+
+#include "base/rfc3339.h"
+#include "docker/mount_source.h"
+#include "storage/inventory.h"
+#include "storage/jobs/volume_access.h"
+
+namespace storage {
+
+StackSnapshots::StackSnapshots(Site& site, Operations& operations, HomeRequests& home)
+    : site_(site), operations_(operations), home_(home) {
+  site.peers.handle("prepare-snapshot", std::bind_front(&StackSnapshots::prepareHere, this));
+  site.peers.handle("snapshot-stack", std::bind_front(&StackSnapshots::takeHere, this));
+  site.peers.handle("restore-stack", std::bind_front(&StackSnapshots::restoreHere, this));
+}
+
+// A device or a network share is included only if it has a policy, because it may be large.
+void StackSnapshots::addVolume(const std::string& name, Data& data) const {
+  const Volume* managed = site_.volumes.named(name);
+  const auto holders = site_.context.objects.holders(docker::ObjectKind::volume, name);
+  if (managed && (!managed->policy.isShared || managed->policy.snapshots.isOn() ||
+                  managed->policy.backups.isOn())) {
+    data.homes[name] = managed->home;
+  } else if (holders.size() == 1 && !managed &&
+             !catalog::volumeFactsOn(site_.context.records, *holders.begin(), name).isExternal) {
+    data.homes[name] = holders.begin()->text();
+  } else if (holders.size() > 1 && !managed) {
+    data.leftOut.insert("volume " + name + ", of which several nodes have their own");
+  } else if (!holders.empty()) {
+    data.leftOut.insert("volume " + name + "; include it with \"" + protectCommand(name) + "\"");
+  }
+}
+
+void StackSnapshots::addDirectory(const std::string& node, const std::string& source,
+                                  Data& data) const {
+  bool isFound = false;
+  for (const Volume* each : site_.volumes.directoriesOn(node)) {
+    if (overlapOf(*each, source) != Overlap::inside) continue;
+    // A restore of the outer directory would also undo the changes of other applications.
+    if (!pathInside(each->directory, source).empty() && !data.homes.contains(each->name)) continue;
+    data.homes[each->name] = node;
+    isFound = true;
+  }
+  const std::string name = site_.peers.nameOf(node) + ":" + source;
+  if (!isFound && mayHoldUserData(source))
+    data.leftOut.insert("directory " + name + "; include it with \"" + protectCommand(name) + "\"");
+}
+
+StackSnapshots::Data StackSnapshots::dataOf(const std::string& stack) const {
+  Data data;
+  std::set<std::pair<std::string, std::string>> binds;  // sources and nodes, the outer first
+  for (const std::string& id : site_.services.access.servicesOf(stack)) {
+    const services::Service* service = site_.services.directory.service(id).object;
+    if (!service) continue;
+    services::Task task;
+    task.revision = service->revision;
+    // A stopped service has no replicas, but its data is there.
+    for (task.slot = 1; task.slot <= std::max<uint64_t>(service->asked.replicas, 1); task.slot++) {
+      const services::TaskVolumes volumes = services::volumesOf(*service, task);
+      const std::string home = site_.services.volumeHomes.bindHomeOf(*service, task, volumes);
+      for (const std::string& each : volumes.written) {
+        if (!each.starts_with('/')) addVolume(each, data);
+        if (each.starts_with('/') && !home.empty()) binds.emplace(docker::cleanSource(each), home);
+      }
+    }
+    for (const auto& [taskId, each] : site_.services.directory.tasksOf(id)) {
+      const auto* entry = site_.context.index.find(each.container).entry;
+      if (!entry || !entry->second.running) continue;
+      for (const std::string& source : services::volumesOf(*service, each).boundData)
+        binds.emplace(docker::cleanSource(source), each.node);
+      if (std::ranges::any_of(entry->second.volumes, isAnonymous))
+        data.leftOut.insert("the anonymous volume of service " + service->asked.name);
+    }
+  }
+  for (const auto& [source, node] : binds) addDirectory(node, source, data);
+  return data;
+}
+
+std::vector<std::string> StackSnapshots::leftOut(const std::string& stack) const {
+  std::vector<std::string> sentences;
+  for (const std::string& each : dataOf(stack).leftOut)
+    sentences.push_back("the snapshot before the deploy leaves out " + each);
+  return sentences;
+}
+
+base::Task<std::string> StackSnapshots::prepareHere(std::string request) {
+  const std::string name(base::text(base::parseJson(request), "Name"));
+  const std::string id = co_await home_.prepareSnapshot(name);
+  co_await site_.context.store.awaitRecordPropagation();
+  co_return idRequest(id);
+}
+
+base::Task<services::StackSnapshot> StackSnapshots::take(std::string stack, std::string name) {
+  const Data data = dataOf(stack);
+  services::StackSnapshot snapshot;
+  if (data.homes.empty()) co_return snapshot;
+  for (const auto& each : data.homes) {
+    const std::string request =
+        base::JsonWriter().object().member("Name", each.first).endObject().text();
+    const std::string prepared =
+        co_await site_.peers.call(each.second, "prepare-snapshot", request);
+    snapshot.volumes.push_back(requestedId(prepared));
+  }
+  base::JsonWriter json;
+  json.object().member("Name", name).members("Volumes", snapshot.volumes).endObject();
+  const std::string taken = co_await site_.peers.call(data.homes.begin()->second, "snapshot-stack",
+                                                      json.text(), longestJob);
+  snapshot.id = requestedId(taken);
+  co_return snapshot;
+}
+
+base::Task<std::string> StackSnapshots::takeHere(std::string request) {
+  const rapidjson::Document json = base::parseJson(request);
+  std::vector<Volume> volumes;
+  for (const std::string& id : base::texts(json, "Volumes"))
+    volumes.push_back(site_.volumes.get(id));
+  std::ranges::sort(volumes, {}, &Volume::id);
+  const Snapshot kind{.id = "", .name = std::string(base::text(json, "Name"))};
+  const std::string id = co_await operations_.snapshots.take(std::move(volumes), kind, nullptr);
+  co_return idRequest(id);
+}
+
+base::Task<std::vector<RestoreSource>> StackSnapshots::sourcesOf(services::StackSnapshot snapshot) {
+  std::vector<RestoreSource> sources;
+  for (const std::string& id : snapshot.volumes) {
+    const Volume* volume = site_.volumes.find(id);
+    if (!volume || volume->removed)
+      throw base::ApiError(409, (volume ? "volume " + volume->name : "a volume") + " of snapshot " +
+                                    snapshot.id + " was removed");
+    site_.peers.reachable(volume->home);
+    RestoreSource source = co_await findSource(site_, *volume, snapshot.id);
+    sources.push_back(std::move(source));
+  }
+  if (sources.empty()) throw base::ApiError(400, "the snapshot has no volumes");
+  co_return sources;
+}
+
+base::Task<std::string> StackSnapshots::describe(services::StackSnapshot snapshot, bool isMember) {
+  const std::vector<RestoreSource> sources = co_await sourcesOf(std::move(snapshot));
+  std::vector<Volume> volumes;
+  for (const RestoreSource& each : sources) {
+    volumes.push_back(each.volume);
+    if (!isMember) continue;
+    requireGrantedDirectory(site_, each.volume, true);
+    co_await requireUnprotectedVolume(site_, each.volume.id);
+  }
+  co_return namesOf(volumes) + " as of " + base::timeText(sources.front().snapshot.timeMs / 1000);
+}
+
+base::Task<std::string> StackSnapshots::restoreHere(std::string request) {
+  std::vector<RestoreSource> sources =
+      co_await sourcesOf(base::decodeJson<services::StackSnapshot>(base::parseJson(request)));
+  Job job;
+  co_await operations_.rollbacks.rollBack(std::move(sources), job);
+  co_return "{}";
+}
+
+// If the response is lost, the home may still be restoring.
+base::Task<> StackSnapshots::restore(services::StackSnapshot snapshot) {
+  const auto restoredFrom = [&] {
+    std::vector<std::string> all;
+    for (const std::string& id : snapshot.volumes) {
+      if (const Volume* volume = site_.volumes.find(id)) all.push_back(volume->restoredFrom);
+    }
+    return all;
+  };
+  const std::vector<std::string> before = restoredFrom();
+  const std::string home = site_.volumes.get(snapshot.volumes.at(0)).home;
+  const std::string error = co_await errorOf(discardResult(
+      site_.peers.call(home, "restore-stack", base::encodeJson(snapshot), longestJob)));
+  if (error.empty()) co_return;
+  const bool isBegun =
+      restoredFrom() != before || std::ranges::any_of(snapshot.volumes, [this](const auto& id) {
+        const Volume* volume = site_.volumes.find(id);
+        return volume && volume->restore && volume->restore->phase != Restore::Phase::done;
+      });
+  throw base::ApiError(isBegun ? 503 : 409, error);
+}
+
+}  // namespace storage

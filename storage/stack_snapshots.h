@@ -1,0 +1,40 @@
+#pragma once
+
+// Takes the snapshot before a revision of a stack, and restores it for a rollback.
+
+#include <set>
+#include <string>
+
+#include "storage/home_requests.h"
+#include "workloads/services/store/stack_data.h"
+
+namespace storage {
+
+class StackSnapshots : public services::StackData {
+ public:
+  StackSnapshots(Site& site, Operations& operations, HomeRequests& home);
+
+  std::vector<std::string> leftOut(const std::string& stack) const override;
+  base::Task<services::StackSnapshot> take(std::string stack, std::string name) override;
+  base::Task<std::string> describe(services::StackSnapshot snapshot, bool isMember) override;
+  base::Task<> restore(services::StackSnapshot snapshot) override;
+
+ private:
+  struct Data {
+    std::map<std::string, std::string> homes;  // by the name of a volume or a directory
+    std::set<std::string> leftOut;
+  };
+  Data dataOf(const std::string& stack) const;
+  void addVolume(const std::string& name, Data& data) const;
+  void addDirectory(const std::string& node, const std::string& source, Data& data) const;
+  base::Task<std::vector<RestoreSource>> sourcesOf(services::StackSnapshot snapshot);
+  base::Task<std::string> prepareHere(std::string request);
+  base::Task<std::string> takeHere(std::string request);
+  base::Task<std::string> restoreHere(std::string request);
+
+  Site& site_;
+  Operations& operations_;
+  HomeRequests& home_;
+};
+
+}  // namespace storage

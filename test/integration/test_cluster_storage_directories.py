@@ -1,0 +1,234 @@
+"""Snapshots, backups and restores of bind-mounted directories, and the list of data that has none."""
+
+import shutil
+import subprocess
+
+import pytest
+
+from harness import access, plugin
+from harness.backup_targets import Directory
+from harness.stacks import on_host
+from harness.storage import COMMITTER, Volume, eventually, fill, labels, state, tree
+
+pytestmark = pytest.mark.slow
+
+SELECTS = {"snapshot.paths": "/data", "snapshot.schedule": "off"}
+
+
+class Bound(Volume):
+    """A directory of the last node, and the container that mounts it at /data."""
+
+    def __init__(self, site, folder, policy=SELECTS, *options, script="exec sleep 1d"):
+        self.node, self.folder, self.container = site.nodes[-1], folder, site.name("app")
+        super().__init__(site, f"{self.node.name}:{folder}")
+        site.docker("run", "-d", "--init", f"--name={self.container}", "-v", f"{folder}:/data",
+                    *labels({"node": self.node.name, **policy}), *options, "busybox", "sh", "-c", script,
+                    timeout=120)  # fmt: skip
+        if policy:
+            self.awaits(lambda status: status["State"] == "ready", "the directory is adopted")
+
+    def sh(self, script):
+        return self.site.docker("exec", self.container, "sh", "-c", script)
+
+
+@pytest.fixture
+def folder(tmp_path):
+    (tmp_path / "shop@1/data").mkdir(parents=True)
+    return tmp_path / "shop@1/data"
+
+
+def inventory(site):
+    return {each["Name"]: each for each in plugin.rows(site.via, "volume", "ls", "--all")}
+
+
+def test_a_directory_is_rolled_back_in_place_and_its_exclusions_stay(site, folder):
+    fill(folder)
+    (folder / "cache").mkdir()
+    app = Bound(site, folder, SELECTS | {"snapshot.exclude": "/data/cache, *.log"})
+    before, inode = tree(folder), folder.stat().st_ino
+    app.sh("echo old >/data/cache/page")
+    app.snapshot("--name=good")
+
+    app.sh("rm -r /data/private; echo new >/data/cache/page; mkdir /data/new; touch /data/new/a /data/new/a.log")
+    app.do("restore", "--force", at="good")
+
+    after = tree(folder)
+    assert set(after) - set(before) == {"cache/page", "new", "new/a.log"}
+    assert {name: after[name] for name in before} == before and folder.stat().st_ino == inode
+    assert (folder / "cache/page").read_text() == "new\n" and state(app.node, app.container) == "running"
+    assert not (app.restored(at="good").path / "cache").exists()
+
+
+@pytest.mark.parametrize("policy", [{}, {"replica.count": "0"}], ids=["replica", "direct"])
+def test_a_changed_exclusion_applies_to_the_next_snapshot(site, folder, policy):
+    (folder / "volume").mkdir()
+    for name in ("file", "volume/a", "a.tmp"):
+        (folder / name).write_text(name)
+    app = Bound(site, folder, SELECTS | policy | {"snapshot.exclude": "data,volume"})
+    app.snapshot()
+    assert set(tree(app.restored().path)) == {".", "file", "a.tmp"}
+    app.update({"snapshot.exclude": "/*.tmp"})
+    app.snapshot()
+    assert set(tree(app.restored().path)) == {".", "file", "volume", "volume/a"}
+
+
+def test_a_directory_and_a_volume_are_captured_at_one_instant(site, folder):
+    log = Volume(site, site.name("log"))
+    app = Bound(site, folder, SELECTS, "-v", f"{log.name}:/log", script=COMMITTER)
+    app.awaits(lambda status: log.name in status["Group"], "the group")
+    taken = app.snapshot()
+    rows = app.restored(at=taken).read("rows").count("\n")
+    assert rows > 0 and log.restored(at=taken).read("rows").count("\n") in (rows, rows + 1)
+
+
+def test_the_snapshots_continue_when_the_container_is_recreated_or_removed(site, folder):
+    (folder / "file").write_text("one")
+    first = Bound(site, folder)
+    taken = first.snapshot()
+    assert "remove that label first" in first.refuses("rm", "--force")
+    site.docker("rm", "--force", first.container)
+    second = Bound(site, folder, {"snapshot.paths": "all", "snapshot.keep": "last=9", "snapshot.schedule": "off"},
+                   "-v", "/etc/passwd:/etc/other")  # fmt: skip
+    second.awaits(lambda status: "io.drover.snapshot.keep" in status["Policy"], "the new labels")
+    site.docker("rm", "--force", second.container)
+    assert second.ids() == [taken] and [each["Name"] for each in site.volumes()] == [second.name]
+    eventually(lambda: plugin.run(site.via, "volume", "rm", "-f", second.name, status=None)[0], "the removal")
+    second.do("restore", "--to-path", folder.with_name("again"))
+    assert (folder.with_name("again") / "file").read_text() == (folder / "file").read_text() == "one"
+
+
+def test_a_disk_that_did_not_mount_expires_nothing(site, folder):
+    node, disk, image = site.nodes[-1], folder.parent, folder.parent.with_name("disk.img")
+    folder.rmdir()
+    subprocess.run(["mkfs.ext4", "-q", image, "64M"], check=True, capture_output=True)
+    on_host(node, "mount", "-o", "loop", image, disk)
+    try:
+        app = Bound(site, folder, SELECTS | {"snapshot.keep": "last=1"}, script="touch /data/setup; exec sleep 1d")
+        app.sh("echo orders >/data/file")
+        good = app.snapshot()
+        site.docker("stop", app.container)
+    finally:
+        on_host(node, "busybox", "umount", "-l", disk)
+    site.docker("start", app.container)
+
+    assert f"was on the file system at {disk}" in app.refuses("snapshot")
+    assert "mount its disk" in app.refuses("restore", "--force")
+    assert app.status()["State"] == "lost" and state(node, app.container) == "running"
+    eventually(lambda: ("volume-lost", app.name) in site.alerts(), "the alert")
+    assert app.ids() == [good] and app.restored().read() == "orders\n"
+
+    app.do("accept", "--force")
+    app.do("restore", "--force", at=good)
+    assert (folder / "file").read_text() == "orders\n"
+
+
+def test_a_directory_that_was_deleted_is_lost_until_it_is_restored(site, folder):
+    app = Bound(site, folder, script="touch /data/setup; exec sleep 1d")
+    app.sh("echo orders >/data/file")
+    app.snapshot()
+    site.docker("stop", app.container)
+    shutil.rmtree(folder)
+    assert "it is missing" in app.refuses("snapshot")
+    site.docker("start", app.container)
+    assert "is lost" in app.refuses("snapshot")
+    app.do("restore", "--force")
+    assert app.sh("cat /data/file") == "orders" and app.status()["State"] == "ready"
+
+
+def test_a_path_that_becomes_a_link_is_neither_read_nor_written(site, folder):
+    (folder / "file").write_text("mine")
+    app = Bound(site, folder)
+    app.snapshot()
+    other = folder.with_name("other")
+    other.mkdir()
+    (other / "file").write_text("secret")
+    folder.rename(folder.with_name("old"))
+    folder.symlink_to(other)
+    assert f"now leads to {other}" in app.refuses("snapshot")
+    assert "cannot write to" in app.refuses("restore", "--force")
+    assert (other / "file").read_text() == "secret" and len(app.ids()) == 1
+
+
+def test_nested_paths_collapse_unless_a_link_leads_out(site, folder):
+    outside = folder.with_name("media")
+    outside.mkdir()
+    (folder / "inner").mkdir()
+    (folder / "media").symlink_to(outside)
+    (folder.with_name("app.ini")).touch()
+    mounts = (f"-v{folder}/inner:/inner", f"-v{folder}/media:/media", f"-v{folder.with_name('app.ini')}:/app.ini")
+    app = Bound(site, folder, SELECTS | {"snapshot.paths": "all"}, *mounts)
+    Volume(site, f"{app.name}/media").awaits(bool, "the link's target is adopted")
+    eventually(lambda: "is a file" in inventory(site)[app.name.replace("/data", "/app.ini")]["LastError"], "the file")
+    assert {each["Name"] for each in site.volumes()} == {app.name, f"{app.name}/media"}
+
+
+def test_paths_that_can_have_no_snapshots_are_refused(site, folder):
+    node = site.nodes[-1]
+    engine = node.direct.get("/info").json()["DockerRootDir"]
+    (folder / "file").touch()
+
+    def refusal(source, policy=SELECTS):
+        done = site.via.cli("create", "-v", f"{source}:/data", *labels({"node": node.name, **policy}), "busybox", "true")
+        assert done.returncode != 0
+        return done.stderr.decode()
+
+    assert "the engine's data" in refusal(f"{engine}/volumes") and "the engine's data" in refusal("/")
+    assert f"volume add {node.name}:{folder}" in refusal(folder / "file")
+    assert "not the mount point" in refusal(folder, {"snapshot.paths": "/dta"})
+    assert "use the path in the container" in refusal(folder, SELECTS | {"snapshot.exclude": f"{folder}/cache"})
+    assert "droverd's data" in plugin.error(site.via, "volume", "add", f"{node.name}:{node.directory}")
+    assert "no such directory" in plugin.error(site.via, "volume", "add", f"{node.name}:{folder}/missing")
+    assert site.volumes() == []
+
+
+def test_the_list_shows_all_data_and_the_command_that_protects_it(site, folder):
+    named = site.name("named")
+    app = Bound(site, folder, {}, f"-v{named}:/named", "-v/anonymous", "-v/etc/passwd:/passwd", "-v/usr/share:/share:ro")
+    app.sh("for each in data named anonymous; do echo $each >/$each/file; done")
+    found = eventually(lambda: len(inventory(site)) == 3 and inventory(site), "three kinds of data")
+    assert {each["Kind"] for each in found.values()} == {"directory", "volume", "anonymous"}
+    assert site.drover("volume", "ls", "--quiet") == "" and found[named]["Protect"] in site.drover("volume", "ls")
+
+    for name, each in found.items():
+        assert (each["State"], each["Containers"]) == ("unprotected", [app.container])
+        site.drover(*[word.strip("'") for word in each["Protect"].split()[2:]])
+    for name in found:
+        Volume(site, name).awaits(lambda status: status["LastSnapshot"] and not status["Protect"], "a snapshot", 120)
+    assert set(inventory(site)) == set(found)
+
+
+def test_a_member_reaches_only_the_paths_of_an_exception(site, folder):
+    site.form(*access.ACCESS_ARGS)
+    site.broken = True
+    node, other = site.nodes[-1], folder.with_name("other")
+    other.mkdir()
+    (folder / "file").touch()
+    hidden = Bound(site, other)
+    hidden.snapshot()
+    access.allow(site.via, "default", f"bind={folder}:ro")
+    member = plugin.with_plugin(access.account(site.via, "ci", "member"))
+
+    def run(*args):
+        done = member.cli("drover", "volume", *args, timeout=120)
+        return done.returncode, done.stderr.decode()
+
+    assert "may not read" in run("add", hidden.name)[1] and "is protected" in run("export", hidden.name)[1]
+    assert run("add", f"{node.name}:{folder}")[0] == run("snapshot", f"{node.name}:{folder}")[0] == 0
+    assert "may not write to" in run("restore", "--force", f"{node.name}:{folder}")[1]
+    assert "only an admin" in run("restore", f"{node.name}:{folder}", "--to-path", f"{folder}2")[1]
+
+
+def test_a_drill_and_a_cluster_restore_bring_a_directory_back(site, lab, folder, tmp_path):
+    target = Directory(lab, tmp_path)
+    key = site.drover("backup", "target", "add", "offsite", target.url)
+    fill(folder)
+    policy = {"snapshot.paths": "/data", "backup.target": "offsite", "backup.drill-command": "test -s /data/setuid"}
+    app, before = Bound(site, folder, policy), tree(folder)
+    app.snapshot("--backup")
+    assert "works on backup" in app.do("verify", "--drill")
+
+    site.destroy()
+    shutil.rmtree(folder.parent)
+    site.drover("backup", "restore-cluster", target.url, "--key-file=-", input=key.encode())
+    assert tree(folder) == before and state(site.nodes[-1], app.container) == "running"
+    assert app.status()["Policy"] == {"io.drover.backup.target": "offsite"}

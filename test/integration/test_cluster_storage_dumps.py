@@ -1,0 +1,135 @@
+"""Dumps of real database servers load into new ones, and a dump that is not whole is never a snapshot."""
+
+import shlex
+
+import pytest
+
+from harness import databases, plugin
+from harness.backup_targets import Directory
+from harness.storage import Volume, eventually, labels
+
+pytestmark = [pytest.mark.slow, pytest.mark.current_docker]
+
+BY_HAND = {"snapshot.schedule": "off"}
+
+
+def dumped(site, command, policy=BY_HAND, *options):
+    """Runs a container whose dump is this command, and returns the dump."""
+    name = site.name("db")
+    site.docker("run", "-d", "--init", f"--name={name}", *labels({"snapshot.dump": command, **policy}), *options,
+                "busybox", "sleep", "1d")  # fmt: skip
+    return dump_of(site, name)
+
+
+def dump_of(site, container):
+    dump = Volume(site, f"containers/{container}.dump")
+    dump.container = container
+    dump.awaits(bool, "the dump's object")
+    return dump
+
+
+@pytest.mark.parametrize("server", [databases.POSTGRES, databases.MARIADB, databases.MYSQL, databases.MONGODB],
+                         ids=lambda server: server.preset)  # fmt: skip
+def test_a_dump_loads_into_a_new_server_and_passes_a_drill(site, lab, tmp_path, server):
+    site.drover("backup", "target", "add", "offsite", Directory(lab, tmp_path).url)
+    old, new = site.name("old"), site.name("new")
+    policy = {"snapshot.dump": server.preset, "backup.target": "offsite", "backup.schedule": "off",
+              "backup.drill-command": f'[ -n "$({server.rows})" ]'}  # fmt: skip
+    server.run(site, old, *labels(policy))
+    site.docker("exec", old, "sh", "-c", server.fill)
+    rows, dump = site.docker("exec", old, "sh", "-c", server.rows), dump_of(site, old)
+    dump.snapshot("--backup")
+    assert "works on backup" in dump.do("verify", "--drill") and dump.status()["LastVerifiedRestore"]
+
+    server.run(site, new)
+    hint = plugin.run(site.via, "volume", "snapshots", dump.name)[1]
+    load = shlex.split(hint.partition("CONTAINER ")[2])
+    exported = plugin.with_plugin(site.via.api).cli("drover", "volume", "export", dump.name).stdout
+    # The official image of PostgreSQL needs no password on its socket.
+    site.docker("exec", "-i", f"--env=PGPASSWORD={databases.PASSWORD}", new, *load, input=exported)
+    assert rows and site.docker("exec", new, "sh", "-c", server.rows) == rows
+    assert not any("hunter2" in each.log() for each in site.nodes)
+
+
+def test_a_preset_reads_a_password_file_and_reports_a_wrong_one_to_admins(site, tmp_path):
+    name, password = site.name("db"), tmp_path / "password"
+    password.write_text("from a file\n")
+    databases.POSTGRES.run(site, name, *labels({"snapshot.dump": "postgres", **BY_HAND}), f"-v{password}:/password:ro",
+                           "--env=POSTGRES_PASSWORD=", "--env=POSTGRES_PASSWORD_FILE=/password")  # fmt: skip
+    dump = dump_of(site, name)
+    good = dump.snapshot()
+    password.write_text("wrong")
+    refusal = dump.refuses("snapshot")
+    assert "exited with status 1" in refusal and "authentication" not in refusal + str(dump.status())
+    assert "password authentication failed" in plugin.run(site.via, "volume", "snapshots", dump.name)[1]
+    assert dump.ids() == [good]
+
+
+def test_a_dump_that_is_not_whole_is_never_stored(site):
+    dump = dumped(site, ". /script", BY_HAND | {"snapshot.dump-timeout": "10s"})
+
+    def write(script):
+        site.docker("exec", "-i", dump.container, "sh", "-c", "cat >/script", input=script.encode())
+
+    write("seq 500000")
+    good = dump.snapshot()
+    for script, cause in (("seq 500000; exit 3", "status 3"), ("(seq 9; exit 4) | gzip", "status 4"),
+                          ("true", "wrote nothing"), ("seq 9; kill -9 $$", "status 137"),
+                          ("seq 9; sleep 60", "did not finish within 10s")):  # fmt: skip
+        write(script)
+        assert cause in dump.refuses("snapshot")
+    site.docker("stop", dump.container)
+    assert "no running container" in dump.refuses("snapshot")
+    assert dump.ids() == [good] and dump.do("export").split() == [str(each + 1) for each in range(500000)]
+    assert "does not load a dump" in dump.refuses("restore", "--force")
+
+
+def test_a_dump_is_not_stored_when_droverd_dies_in_the_middle(site):
+    dump = dumped(site, "seq 500000; touch /halfway; until [ -e /go ]; do sleep 0.1; done; echo end")
+    home = dump.home
+    dump.do("snapshot", "--detach")
+    eventually(lambda: site.via.cli("exec", dump.container, "ls", "/halfway").returncode == 0, "the dump runs")
+    site.kill(home)
+    home.start()
+    site.await_ready(home)
+    site.docker("exec", dump.container, "touch", "/go")
+    whole = dump.snapshot()
+    assert dump.ids() == [whole] and dump.do("export").endswith("500000\nend")
+
+
+def test_the_dumps_of_an_empty_database_displace_no_good_one(site):
+    dump = dumped(site, "cat /rows", BY_HAND | {"snapshot.keep": "last=1"})
+    site.docker("exec", dump.container, "sh", "-c", "seq 10000 >/rows")
+    good = dump.snapshot()
+    site.docker("exec", dump.container, "sh", "-c", "echo header >/rows")
+    dump.snapshot()
+    last = dump.snapshot()
+    eventually(lambda: dump.ids() == [good, last], dump.ids)
+    dump.awaits(lambda status: "less than half" in "".join(status["Warnings"]), "the warning")
+
+
+def test_the_dumps_follow_a_service_to_another_node(site):
+    first, second = site.nodes[1:]
+    site.docker("service", "create", "--detach", "--init", "--no-resolve-image", "--name=db",
+                f"--constraint=node.hostname=={first.name}", "--env=NODE={{.Node.Hostname}}",
+                *labels({"snapshot.dump": "echo $NODE", **BY_HAND}, "--container-label"),
+                "busybox", "sleep", "1d")  # fmt: skip
+    dump = Volume(site, "services/db.dump")
+    dump.awaits(bool, "the dump's object")
+    earlier = dump.snapshot()
+    site.docker("service", "update", "--detach", f"--constraint-rm=node.hostname=={first.name}",
+                f"--constraint-add=node.hostname=={second.name}", "db")  # fmt: skip
+    dump.awaits(lambda status: status["Home"] == second.name, "the new home")
+    dump.snapshot()
+    assert (dump.do("export", at=earlier), dump.do("export")) == (first.name, second.name)
+
+
+def test_a_cluster_restore_names_the_dump_to_load(site, lab, tmp_path):
+    target = Directory(lab, tmp_path)
+    key = site.drover("backup", "target", "add", "offsite", target.url)
+    dump = dumped(site, "cat /rows", {"backup.target": "offsite", "backup.schedule": "off"})
+    site.docker("exec", dump.container, "sh", "-c", "echo orders >/rows")
+    taken = dump.snapshot("--backup")
+    site.destroy()
+    warnings = plugin.run(site.via, "backup", "restore-cluster", target.url, "--key-file=-", input=key.encode(), timeout=120)[1]
+    assert f"volume export {dump.name}@{taken}" in warnings and dump.do("export", at=taken) == "orders"

@@ -1,0 +1,22 @@
+#include <criterion/criterion.h>
+
+#include "storage/model/dump.h"
+
+Test(dump, the_end_mark_is_removed_wherever_the_stream_is_cut) {
+  const std::string dump = "rows END rows\n", whole = dump + "END";
+  for (size_t cut = 0; cut <= whole.size(); cut++) {
+    storage::MarkedStream stream("END");
+    std::string passed = stream.push(whole.substr(0, cut));
+    passed += stream.push(whole.substr(cut));
+    cr_expect(passed == dump && stream.isComplete() && stream.size() == dump.size(), "%zu", cut);
+  }
+}
+
+Test(dump, a_truncated_stream_is_not_complete) {
+  const std::string whole = "rows\nEND";
+  for (size_t size = 0; size < whole.size(); size++) {
+    storage::MarkedStream stream("END");
+    stream.push(whole.substr(0, size));
+    cr_expect_not(stream.isComplete(), "%zu", size);
+  }
+}
