@@ -74,11 +74,12 @@ struct Stack {
 
 struct Revision {
   uint64_t number = 0, rollbackTo = 0;
-  Text createdAt, author, message, state, error, source, origin;
+  Text createdAt, author, message, state, error, source, origin, snapshot;
   void fields(Fields& f) {
     f("Number", number)("CreatedAt", createdAt)("Author", author)("Message", message);
     f("State", state).oneOf("deploying deployed failed superseded")("Error", error);
     f("RollbackTo", rollbackTo)("Source", source).oneOf("files git template")("Origin", origin);
+    f("Snapshot", snapshot, "The ID of the snapshot of the stack's data before it was applied.");
   }
 };
 
@@ -147,7 +148,7 @@ struct Deploy {
   std::optional<TemplateSource> origin;
   std::map<Text, RawJson> variables, environment;
   TextMap registryAuth, builtImages;
-  std::optional<bool> buildsAll;
+  std::optional<bool> buildsAll, takesSnapshots;
   void fields(Fields& f) {
     f("Files", files, "Give at most one of `Files`, `Git` and `Template`.");
     f("BinaryFiles", binaryFiles, "More files, in base64.")("ComposeFiles", composeFiles);
@@ -159,6 +160,8 @@ struct Deploy {
     f("RegistryAuth", registryAuth, "The value of `X-Registry-Auth`, by registry.");
     f("Build", buildsAll,
       "Whether services with both `build` and `image` are built. Later deploys keep it.");
+    f("Snapshot", takesSnapshots,
+      "Whether the stack's data gets a snapshot before each revision. Later deploys keep it.");
     f("BuiltImages", builtImages,
       "By service, the tag under which the client has built it: the plan's `Repository`, with a "
       "tag that starts with `build-`.");
@@ -188,6 +191,7 @@ struct Plan {
   Texts warnings, images;
   std::optional<std::vector<PlannedBuild>> builds;
   std::optional<Texts> baseImages;
+  std::optional<Text> restoredData;
   void fields(Fields& f) {
     f("Stack", stack)("Version", version, "The revision that it was planned against.");
     f("Revision", revision)("Changes", changes)("Drift", drift);
@@ -198,6 +202,8 @@ struct Plan {
     f("Builds", builds,
       "The services that a deploy builds. A dry run assumes that their images do not change.");
     f("BaseImages", baseImages, "The images that builds from Git start from.");
+    f("RestoredData", restoredData,
+      "The volumes that a rollback with data replaces, and as of when.");
   }
 };
 

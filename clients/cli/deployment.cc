@@ -108,8 +108,10 @@ int followPlan(Context& context, const Reply<api::Plan>& plan) {
       context.out << "build service " << printable(each.service)
                   << " (replaces its tasks if the image changes)\n";
     printChanges(context, changes);
-    if (std::ranges::all_of(changes, [](const api::Change& each) { return each.action == "none"; }))
+    if (!plan.restoredData &&
+        std::ranges::all_of(changes, [](const api::Change& each) { return each.action == "none"; }))
       context.out << (hasUnbuiltImages ? "No other changes.\n" : "No changes.\n");
+    if (plan.restoredData) context.out << "restore " << printable(*plan.restoredData) << "\n";
     if (!plan.drift.empty()) {
       context.out << (context.has("force") ? "\nThis undoes these manual changes:\n"
                                            : "\nThis needs --force, because it undoes these "
@@ -155,6 +157,8 @@ std::vector<Option> planOptions(std::initializer_list<Option> more) {
 std::vector<Option> deployOptions(std::initializer_list<Option> more) {
   std::vector<Option> options = planOptions(
       {{"--on-failure", "ACTION", "pause (default) or rollback; later deploys keep it"},
+       {"--snapshot", "", "Take a snapshot of the stack's data first; later deploys keep it"},
+       {"--no-snapshot", "", "Take no snapshot before this deploy and later ones"},
        {"--resolve-image", "WHEN", "Look up image digests: always (default), changed or never"},
        {"--with-registry-auth", "", "Send your registry credentials; later deploys keep them"}});
   options.insert(options.end(), more);
@@ -181,6 +185,10 @@ int requestPlan(Context& context, const std::string& target, api::Deploy source,
                            (context.has("force") ? "force=1&" : "");
   source.message = context.value("message");
   source.onFailure = context.value("on-failure");
+  if (context.has("snapshot") && context.has("no-snapshot"))
+    throw UsageError("use either --snapshot or --no-snapshot");
+  if (context.has("snapshot") || context.has("no-snapshot"))
+    source.takesSnapshots = context.has("snapshot");
   source.keepLive = context.values("keep-live");
   source.useLocal = context.values("use-local");
   const auto send = [&](const std::string& query) {

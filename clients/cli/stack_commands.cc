@@ -163,6 +163,7 @@ int showHistory(Context& context) {
              {"STATE", &api::Revision::state},
              {"SOURCE", revisionSource},
              {"MESSAGE", &api::Revision::message},
+             {"SNAPSHOT", &api::Revision::snapshot},
              {"ERROR", &api::Revision::error}});
   return exitSuccess;
 }
@@ -183,8 +184,19 @@ int showDiff(Context& context) {
 }
 
 int rollBackStack(Context& context) {
-  return requestPlan(
-      context, stackPath(context.operands[0]) + "/rollback?to=" + escaped(context.value("to")), {});
+  std::string target =
+      stackPath(context.operands[0]) + "/rollback?to=" + escaped(context.value("to"));
+  if (context.has("with-data")) target += "&with-data=1";
+  if (context.has("with-data") && !context.has("dry-run")) {
+    const auto plan = context.client.post<api::Plan>(target + "&dry-run=1", "{}");
+    if (!plan.restoredData)
+      throw std::runtime_error("this droverd cannot restore the data of a stack; upgrade it");
+    confirm(context, "Stop stack " + context.operands[0] + ", and restore " +
+                         printable(*plan.restoredData) +
+                         "? Later writes remain only in a snapshot that is taken first.");
+    target += "&version=" + std::to_string(plan.version);
+  }
+  return requestPlan(context, target, {});
 }
 
 int syncStack(Context& context) {
@@ -355,7 +367,9 @@ Commands stackCommands() {
        removeStacks},
       {"stack rollback", "STACK", "Deploy an earlier revision again, and keep the replica counts",
        planOptions(
-           {{"--to", "REVISION", "The revision (default: the last one that was deployed)"}}),
+           {{"--to", "REVISION", "The revision (default: the last one that was deployed)"},
+            {"--with-data", "",
+             "Also restore the data as that revision left it; --force skips the confirmation"}}),
        rollBackStack},
       {"stack start",
        "STACK...",

@@ -23,7 +23,8 @@ bool needsRollback(const Site& site, const Stacks& stacks, const Stack& stack) {
   if (failed.rollbackTo || !stack.lastGood()) return false;
   const auto runsOnce = [&](const std::string& name) {
     const services::Service* service = stacks.service(name);
-    if (!service || !service->asked.isStep) return service && services::isJob(service->asked.mode);
+    if (!service || !service->asked.isStep)
+      return service && !service->asked.isScheduled && services::isJob(service->asked.mode);
     // A worker with `restart: on-failure` is a step too, but never completes.
     return std::ranges::any_of(site.services.directory.tasksOf(service->id), [](const auto& each) {
       return each.second.state == services::State::complete;
@@ -176,6 +177,9 @@ base::Task<> Deployer::apply(const Stack& stack) {
   };
   co_await storeServedPorts(stack);
   if (!isWanted()) co_return;
+  const std::string dataError = co_await data_.prepare(stack, isWanted);
+  if (!isWanted()) co_return;
+  if (!dataError.empty()) co_return co_await finish(stack, dataError);
   // A conflict with a client or with the former leader passes.
   for (int attempt = 1;; attempt++) {
     base::Task<> edits = edits_.apply(stack, isWanted);
@@ -239,6 +243,7 @@ base::Task<> Deployer::finish(const Stack& stack, std::string error) {
     back.isRestricted = revision.isRestricted;
     back.message = "revision " + std::to_string(revision.number) + " failed";
     back.rollsBackOnFailure = revision.rollsBackOnFailure;
+    back.takesSnapshots = revision.takesSnapshots;
     // The files of the failed revision may be why it has failed.
     for (const auto& each : volumes) back.removes.push_back(each.first);
     now.add(std::move(back));

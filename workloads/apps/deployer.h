@@ -8,6 +8,7 @@
 #include <string>
 
 #include "workloads/apps/mount_delivery.h"
+#include "workloads/apps/revision_data.h"
 #include "workloads/apps/stack_edits.h"
 
 namespace apps {
@@ -40,6 +41,7 @@ class Deployer {
   StackEdits& edits_;
   MountDelivery& delivery_;
   const ReportFailure reportFailure_;
+  RevisionData data_{site_, stacks_};
   std::set<std::string> busy_;                           // names of stacks
   std::map<std::string, base::Time> orphans_;            // content of no revision, and since when
   std::map<std::string, Stacks::ReadyTimes> lastReady_;  // by stack, while it converges

@@ -29,15 +29,16 @@ base::Task<bool> deployWatchedImage(Planner& planner, ReportFailure report, std:
 
 Module::Module(catalog::Context& c, scheduler::Module& placement, overlay::Module& overlay,
                ingress::Module& ingress, orchestrator::Module& orchestrator,
-               services::Module& services, hooks::Module& hooks, const StackSettings& settings,
-               const std::string& stateDir)
+               services::Module& services, hooks::Module& hooks, services::StackData& data,
+               const StackSettings& settings, const std::string& stateDir)
     : site{c,
            {services.directory, services.access, services.events, services.edits,
             services.dataEdits, services.webhooks, services.fileDelivery, services.volumeHomes,
             services.tasks},
            {overlay.isOn, overlay.networks, overlay.service},
            ingress.balancer,
-           orchestrator.localCreate.trust()},
+           orchestrator.localCreate.trust(),
+           data},
       git(c.loop, services.directory, services.access),
       catalogs(c, git, stateDir),
       portProbes(c, services.directory, ingress.ports),

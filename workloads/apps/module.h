@@ -16,7 +16,8 @@ namespace apps {
 struct Module {
   Module(catalog::Context& c, scheduler::Module& placement, overlay::Module& overlay,
          ingress::Module& ingress, orchestrator::Module& orchestrator, services::Module& services,
-         hooks::Module& hooks, const StackSettings& settings, const std::string& stateDir);
+         hooks::Module& hooks, services::StackData& data, const StackSettings& settings,
+         const std::string& stateDir);
 
   const Site site;
   Git git;

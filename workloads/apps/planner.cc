@@ -141,6 +141,10 @@ base::Task<> Planner::load(const DeployRequest& request, Draft& draft) {
     draft.revision.replicas.merge(changedReplicas(draft.content.specs, &deployed.front()));
   draft.revision.rollsBackOnFailure = request.rollsBackOnFailure.value_or(
       !draft.stack.revisions.empty() && draft.stack.current().rollsBackOnFailure);
+  draft.revision.takesSnapshots = request.takesSnapshots.value_or(
+      !draft.stack.revisions.empty() && draft.stack.current().takesSnapshots);
+  if (draft.revision.takesSnapshots)
+    std::ranges::move(site_.data.leftOut(request.stack), std::back_inserter(draft.plan.warnings));
 }
 
 // A dry run lists the refusals in its plan.
@@ -209,11 +213,13 @@ base::Task<> Planner::store(const DeployRequest& request, Draft& draft) {
   Revision& revision = draft.revision;
   revision.author = request.author;
   revision.message = request.message;
-  bool isNeeded = draft.stack.revisions.empty() || draft.plan.changesAnything();
+  bool isNeeded =
+      draft.stack.revisions.empty() || draft.plan.changesAnything() || revision.restores;
   if (!isNeeded && !request.isSync) {
     const Revision& current = draft.stack.current();
     isNeeded = current.state != Revision::State::deployed || current.origin != revision.origin ||
                current.rollsBackOnFailure != revision.rollsBackOnFailure ||
+               current.takesSnapshots != revision.takesSnapshots ||
                stacks_.content(current).source != draft.content.source;
     // An admin's revision takes over the templates of a protected stack.
     if (!isNeeded && !request.isRestricted && access_.hasMembersTemplate(draft.content.specs))
@@ -247,6 +253,9 @@ base::Task<> Planner::store(const DeployRequest& request, Draft& draft) {
     bool exists = false;
     std::function<bool(Stack&)> change = [&](Stack& stack) {
       if (stack.version() != draft.plan.version) throwNewerRevision(stack);
+      if (isNeeded && stack.current().isUnderWay() && stack.current().needsRestore())
+        throw base::ApiError(409, "the data of stack " + stack.name +
+                                      " is being restored; try again when that has ended");
       exists = true;
       const std::string before = encode(stack);
       if (!request.keepsLink && differInSettings(stack.git, draft.earlierLink))
@@ -315,10 +324,14 @@ base::Task<api::Plan> Planner::rollBack(DeployRequest request, std::optional<uin
   const Revision& current = draft.stack.current();
   draft.revision = rollbackTo(*earlier);
   draft.revision.rollsBackOnFailure = current.rollsBackOnFailure;
+  draft.revision.takesSnapshots = current.takesSnapshots;
+  if (request.restoresData) draft.revision.restores = draft.stack.dataAfter(earlier->number);
   draft.content = stacks_.content(*earlier);
   draft.redaction = redactionFor(*earlier, draft.content.source,
                                  redactionFor(current, stacks_.content(current).source));
-  draft.plan.warnings.emplace_back("a rollback does not restore the data in volumes");
+  if (!request.restoresData)
+    draft.plan.warnings.push_back(std::string("a rollback does not restore the data in volumes") +
+                                  (current.takesSnapshots ? " unless you pass --with-data" : ""));
   // The rollback ends the deploy of that commit, and the next poll must not take it for a new one.
   if (const std::string pending = builds_.pendingCommit(draft.stack); !pending.empty()) {
     draft.stack.git->commit = pending;
@@ -328,14 +341,19 @@ base::Task<api::Plan> Planner::rollBack(DeployRequest request, std::optional<uin
         " is being built, and will not be deployed until you run \"docker drover stack sync " +
         request.stack + "\"");
   }
+  std::optional<std::string> restoredData;
   try {
+    if (draft.revision.restores)
+      restoredData = co_await site_.data.describe(*draft.revision.restores, request.isRestricted);
     co_await builds_.requireImages(draft.content.specs);
     co_await plan(request, draft);
     if (!request.isDryRun) co_await store(request, draft);
   } catch (const base::ApiError& error) {
     throw base::ApiError(error.status(), draft.redaction.apply(error.what()));
   }
-  co_return shownPlan(draft.plan, draft.redaction);
+  api::Plan shown = shownPlan(draft.plan, draft.redaction);
+  shown.restoredData = std::move(restoredData);
+  co_return shown;
 }
 
 }  // namespace apps

@@ -16,6 +16,7 @@
 #include "workloads/services/store/service_access.h"
 #include "workloads/services/store/service_edits.h"
 #include "workloads/services/store/service_events.h"
+#include "workloads/services/store/stack_data.h"
 #include "workloads/services/webhooks/webhooks.h"
 
 namespace apps {
@@ -43,6 +44,7 @@ struct Site {
   Overlay overlay;
   const ingress::Balancer& balancer;
   orchestrator::ImageTrust& images;
+  services::StackData& data;
 };
 
 // Tells the users that a stack could not be deployed.

@@ -95,7 +95,8 @@ std::vector<api::Revision> listRevisions(const Stacks& stacks, const std::string
                              : each.commit.empty() ? "files"
                                                    : "git",
                    .origin = origin ? origin->catalog + "/" + origin->name + "@" + origin->version
-                                    : each.commit});
+                                    : each.commit,
+                   .snapshot = each.snapshot ? each.snapshot->id : ""});
   }
   std::ranges::reverse(all);
   return all;
@@ -170,8 +171,10 @@ base::Task<> stopStack(Module& module, const catalog::ApiRequest& request) {
 
 base::Task<api::Plan> rollBackStack(Module& module, const catalog::ApiRequest& request,
                                     const api::Deploy& body) {
-  api::Plan plan = co_await module.planner.rollBack(readDeployRequest(request, body),
-                                                    revisionParameter(request.query, "to"));
+  DeployRequest asked = readDeployRequest(request, body);
+  asked.restoresData = request.query.flag("with-data");
+  api::Plan plan =
+      co_await module.planner.rollBack(std::move(asked), revisionParameter(request.query, "to"));
   if (plan.revision != 0)
     co_await module.builds.cancel(request.object, "the stack was rolled back");
   co_return plan;
@@ -250,7 +253,8 @@ void addStackRoutes(Module& m) {
       });
   routes.add<api::Deploy>(
       {"POST",
-       "/drover/stacks/{name}/rollback?to:integer&dry-run:boolean&force:boolean&version:integer",
+       "/drover/stacks/{name}/"
+       "rollback?to:integer&with-data:boolean&dry-run:boolean&force:boolean&version:integer",
        "stack.deploy", catalog::Target::stack,
        "Stores an earlier revision as a new one, and returns its plan.", maxRollbackBody},
       [&m](const Request& request, const auto& body) { return rollBackStack(m, request, body); });

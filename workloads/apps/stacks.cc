@@ -175,7 +175,8 @@ LiveStack Stacks::live(const std::string& name) const {
           live.stale.insert(service->asked.name);
       }
     }
-    if (hasGivenUp(*service, placesOf(*service, tasksOf(site_, *service))))
+    if (!service->asked.isScheduled &&
+        hasGivenUp(*service, placesOf(*service, tasksOf(site_, *service))))
       live.failed.insert(service->asked.name);
     live.specs.services[service->asked.name] = spec.text();
   }
@@ -275,7 +276,7 @@ base::Task<> Stacks::update(std::string id, std::function<bool(Stack&)> change) 
 }
 
 bool isUnfinished(const services::Service* service) {
-  if (!service) return false;
+  if (!service || service->asked.isScheduled) return false;
   if (service->asked.mode == services::Mode::replicatedJob) return !service->isCompleted;
   return service->status.isPaused() ||
          service->status.state == services::UpdateStatus::State::updating;

@@ -173,6 +173,7 @@ base::Task<bool> Planner::updateImage(std::string name, std::string image) {
   draft.revision.commit = current.commit;
   draft.revision.origin = current.origin;
   draft.revision.rollsBackOnFailure = current.rollsBackOnFailure;
+  draft.revision.takesSnapshots = current.takesSnapshots;
   draft.redaction = redactionFor(current, draft.content.source);
   for (const std::string& each : updated) {
     std::string& spec = draft.content.specs.services.at(each);

@@ -106,6 +106,7 @@ ServiceProgress progressOf(const services::Service& service,
     return progress;
   };
   if (isStopped(service.spec)) return as(ProgressState::stopped, "");
+  if (service.asked.isScheduled) return as(ProgressState::ready, "");
   if (status.isPausedByCanaries()) return as(ProgressState::starting, status.message);
   if (status.isPaused() && cause.empty() && tally.completed > 0 && service.asked.update.startsFirst)
     return as(ProgressState::failed,

@@ -121,6 +121,7 @@ void readDeployBody(const api::Deploy& body, DeployRequest& request) {
   request.message = body.message;
   if (request.message.size() > maxMessage) refuseRequest("the message is longer than 500 bytes");
   if (!body.onFailure.empty()) request.rollsBackOnFailure = body.onFailure == "rollback";
+  request.takesSnapshots = body.takesSnapshots;
   request.registryAuth = body.registryAuth;
   checkVariables(request.registryAuth, maxAuthBytes);
   for (const auto& each : request.registryAuth) {

@@ -41,6 +41,8 @@ struct DeployRequest {
   std::map<std::string, std::string> builtImages;  // the client's temporary tags, by service
   std::string message;
   std::optional<bool> rollsBackOnFailure;  // unset: as in the current revision
+  std::optional<bool> takesSnapshots;      // likewise
+  bool restoresData = false;               // of a rollback
   docker::Variables registryAuth;
   bool keepsLink = false;            // the stack's Git link stays as it is, with its rights
   bool isSync = false;               // new files that change no object are no revision

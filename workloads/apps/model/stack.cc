@@ -17,6 +17,20 @@ namespace {
 constexpr std::array<std::string_view, 5> storedStates{"applying", "converging", "deployed",
                                                        "failed", "superseded"};
 
+void writeSnapshot(base::JsonWriter& json, const char* name,
+                   const std::optional<services::StackSnapshot>& snapshot) {
+  if (snapshot)
+    json.object(name).member("ID", snapshot->id).members("Volumes", snapshot->volumes).endObject();
+}
+
+std::optional<services::StackSnapshot> readSnapshot(const rapidjson::Value& json,
+                                                    const char* name) {
+  const rapidjson::Value* found = base::member(json, name);
+  if (!found) return std::nullopt;
+  return services::StackSnapshot{std::string(base::text(*found, "ID")),
+                                 base::texts(*found, "Volumes")};
+}
+
 void writePortSet(base::JsonWriter& json, const char* name, const std::set<uint16_t>& ports) {
   if (ports.empty()) return;
   json.list(name);
@@ -43,6 +57,10 @@ void writeRevision(base::JsonWriter& json, const Revision& revision) {
   }
   json.member("RollbackTo", revision.rollbackTo).member("RollsBack", revision.rollsBackOnFailure);
   if (revision.isRestricted) json.member("Restricted", true);
+  if (revision.takesSnapshots) json.member("TakesSnapshots", true);
+  writeSnapshot(json, "Snapshot", revision.snapshot);
+  writeSnapshot(json, "Restores", revision.restores);
+  if (revision.isDataRestored) json.member("DataRestored", true);
   json.object("Replicas");
   for (const auto& [service, count] : revision.replicas) json.member(service, count);
   json.endObject().members("Changed", revision.changed);
@@ -73,6 +91,10 @@ Revision readRevision(const Json& json) {
   for (const auto& [service, count] : membersOf(at(json, "Replicas")))
     revision.replicas[service] = count->IsUint64() ? count->GetUint64() : 0;
   revision.isRestricted = base::isTrue(json, "Restricted");
+  revision.takesSnapshots = base::isTrue(json, "TakesSnapshots");
+  revision.snapshot = readSnapshot(json, "Snapshot");
+  revision.restores = readSnapshot(json, "Restores");
+  revision.isDataRestored = base::isTrue(json, "DataRestored");
   revision.changed = base::texts(json, "Changed");
   revision.useLocal = base::texts(json, "UseLocal");
   revision.keepLive = base::texts(json, "KeepLive");
@@ -173,6 +195,19 @@ std::string Stack::authFor(std::string_view image) const {
   const std::optional<docker::ImageReference> reference = docker::parseImageReference(image);
   auto found = reference ? registryAuth.find(reference->domain) : registryAuth.end();
   return found == registryAuth.end() ? "" : found->second;
+}
+
+// A revision whose snapshot has failed was not applied, so the next one found the same data.
+const services::StackSnapshot& Stack::dataAfter(uint64_t number) const {
+  const Revision* next = find(number + 1);
+  while (next && next->needsSnapshot()) next = find(next->number + 1);
+  const std::string subject = "revision " + std::to_string(number) + " of stack " + name;
+  if (!next || !next->snapshot)
+    throw base::ApiError(409, "no snapshot was taken when " + subject +
+                                  " was replaced; deploy with --snapshot from now on, or restore "
+                                  "single volumes with \"docker drover volume restore\"");
+  if (next->snapshot->id.empty()) throw base::ApiError(409, subject + " had no data to restore");
+  return *next->snapshot;
 }
 
 Revision rollbackTo(const Revision& earlier) {

@@ -16,6 +16,7 @@
 #include "workloads/apps/model/git_remote.h"
 #include "workloads/apps/model/specs.h"
 #include "workloads/apps/model/template_origin.h"
+#include "workloads/services/store/stack_data.h"
 
 namespace apps {
 
@@ -82,6 +83,14 @@ struct Revision {
   std::string error;
   std::map<std::string, std::string> warnings;  // by service, from when it was deployed
 
+  bool takesSnapshots = false;  // of the stack's data, unless it is a rollback
+  // The data before it was applied. The ID is empty if there was none.
+  std::optional<services::StackSnapshot> snapshot;
+  std::optional<services::StackSnapshot> restores;  // for a rollback with data
+  bool isDataRestored = false;
+
+  bool needsSnapshot() const { return takesSnapshots && rollbackTo == 0 && !snapshot; }
+  bool needsRestore() const { return restores && !isDataRestored; }
   bool isUnderWay() const { return state <= State::converging; }
 };
 
@@ -124,6 +133,8 @@ struct Stack {
   bool hasOnlyWatchRevisionsAfter(uint64_t number) const;
   // Returns whether the link's last commit can be deployed again without undoing a rollback.
   bool canRepeatCommit() const;
+  // Returns the data as that revision left it. Throws base::ApiError if no snapshot has that.
+  const services::StackSnapshot& dataAfter(uint64_t number) const;
   // Numbers and appends a revision. The oldest is dropped, unless it is the last good one. A
   // revision of the image watch also spares those that tell the watch which images to leave out.
   void add(Revision revision);

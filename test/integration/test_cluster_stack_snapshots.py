@@ -1,0 +1,70 @@
+"""A stack's data gets a snapshot before each deploy, and a rollback can restore it."""
+
+import json
+
+import pytest
+
+from harness import plugin, stacks
+from harness.storage import Volume, eventually
+
+pytestmark = [pytest.mark.slow, pytest.mark.current_docker]
+
+
+@pytest.fixture
+def shop(site, tmp_path):
+    """Deploys a version of an application that migrates a volume and a directory, on two nodes, when it starts."""
+    site.form(stacks.compose_option())
+    site.broken = True
+    (tmp_path / "files").mkdir()
+
+    def deploy(version, *options, starts=True, **more):
+        def service(node, mount, **rest):
+            script = f"echo {version} >>/data/schema; {'exec sleep 1d' if starts else 'exit 1'}"
+            return {"image": "busybox", "init": True, "command": ["sh", "-c", script], "volumes": [mount],
+                    "deploy": {"placement": {"constraints": [f"node.hostname == {node.name}"]},
+                               "update_config": {"monitor": "2s"}}, **rest}  # fmt: skip
+
+        selects = {"io.drover.snapshot.paths": "/data", "io.drover.snapshot.schedule": "off"}
+        services = {"db": service(site.nodes[1], "data:/data"),
+                    "web": service(site.nodes[2], f"{tmp_path}/files:/data", labels=selects)}  # fmt: skip
+        stacks.write(tmp_path / "shop", {"compose.yml": json.dumps({"services": services, "volumes": {"data": {}}})})
+        return stacks.deploy(site.via, "shop", "-c", tmp_path / "shop/compose.yml", *options, **more)
+
+    deploy.directory = Volume(site, f"{site.nodes[2].name}:{tmp_path}/files")
+    return deploy
+
+
+def schemas(site):
+    return [stacks.run_in(site.via, f"shop_{each}", "cat /data/schema").split() for each in ("db", "web")]
+
+
+def test_a_failed_migration_is_undone_with_its_data(site, shop):
+    shop("v1", "--snapshot")
+    shop.directory.awaits(bool, "the directory is adopted")
+    shop("v2", starts=False, status=1)
+    assert "v2" in Volume(site, "shop_data").read("schema")
+
+    assert "--force" in plugin.error(site.via, "stack", "rollback", "shop", "--with-data")
+    plan = site.drover("stack", "rollback", "shop", "--with-data", "--force")
+    assert "shop_data" in plan and shop.directory.name in plan
+    assert schemas(site) == [["v1", "v1"]] * 2
+    names = [each["Name"] for each in shop.directory.snapshots()]
+    assert names[0] == "before-deploy-2" and names[1].startswith("before-restore-")
+
+
+def test_a_deploy_changes_nothing_if_its_snapshot_fails(site, shop, tmp_path):
+    shop("v1")
+    shop.directory.awaits(bool, "the directory is adopted")
+    shop("v2")
+    assert "no snapshot was taken" in plugin.error(site.via, "stack", "rollback", "shop", "--with-data", "--force")
+
+    shop.directory.snapshot()
+    (tmp_path / "files").rename(tmp_path / "moved")
+    assert "nothing was changed" in shop("v3", "--snapshot", status=1)[1]
+    assert schemas(site) == [["v1", "v2"]] * 2
+    (tmp_path / "moved").rename(tmp_path / "files")
+    eventually(lambda: shop.directory.status()["State"] == "ready", "the directory is back")
+
+    shop("v3")
+    site.drover("stack", "rollback", "shop", "--with-data", "--force")
+    assert schemas(site) == [["v1", "v2", "v2"]] * 2
