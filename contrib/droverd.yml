@@ -371,4 +371,12 @@
 # a size from 0 to 1048576GiB, such as 65536, 64KiB or 1MiB. Default: 0.
 #cleanup_build_cache: 0
 
+# Disk space for the compressed logs of removed containers on this node; 0 keeps none. Takes a size
+# from 0 to 1024GiB, such as 65536, 64KiB or 1MiB. Default: 256MiB.
+#kept_logs_size: 256MiB
+
+# How long the log of a removed container is kept. Takes a duration from 1s to 24000h, such as
+# 500ms, 30s or 5m. Default: 168h.
+#kept_logs_age: 168h
+
 # reference:end

@@ -16,10 +16,11 @@ bool LocalEngine::isBefore(std::string_view version, std::string_view feature) c
   return isOlderVersion(version.empty() ? state_.lastFacts().apiVersion : version, feature);
 }
 
-base::Task<std::shared_ptr<void>> LocalEngine::withdraw(Effect effect,
-                                                        std::string_view object) const {
+base::Task<std::shared_ptr<void>> LocalEngine::withdraw(Effect effect, std::string object,
+                                                        bool isRemoval) const {
   std::shared_ptr<void> withdrawn;
-  if (effect == Effect::stop && withdraw_) withdrawn = co_await withdraw_(std::string(object));
+  if (effect == Effect::stop && withdraw_) withdrawn = co_await withdraw_(object);
+  if (effect != Effect::none && isRemoval && beforeRemoval_) co_await beforeRemoval_(object);
   co_return withdrawn;
 }
 
@@ -41,7 +42,7 @@ base::Task<> LocalEngine::passGate(std::string_view target, Effect effect,
 base::Task<base::HttpReply> LocalEngine::change(base::HttpCall call, Effect effect,
                                                 std::string object) {
   if (hasGate()) co_await passGate(call.target, effect, object);
-  std::shared_ptr<void> withdrawn = co_await withdraw(effect, object);
+  std::shared_ptr<void> withdrawn = co_await withdraw(effect, object, call.method == "DELETE");
   ContainerListCache::Change change(lists_, effect, object);
   base::HttpReply reply = co_await engine_.call(std::move(call));
   change.answered(reply.status, reply.body);

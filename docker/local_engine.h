@@ -40,6 +40,10 @@ class LocalEngine {
   using Withdraw = std::function<base::Task<std::shared_ptr<void>>(std::string object)>;
   void beforeStops(Withdraw withdraw) { withdraw_ = std::move(withdraw); }
 
+  // Awaited before our engine is told to remove a container. It must not throw.
+  using BeforeRemoval = std::function<base::Task<>(std::string object)>;
+  void beforeRemovals(BeforeRemoval work) { beforeRemoval_ = std::move(work); }
+
   // `gate` must outlive every request.
   void setGate(ContainerGate& gate) { gate_ = &gate; }
 
@@ -67,7 +71,8 @@ class LocalEngine {
 
  protected:
   // Nothing for what stops no container.
-  base::Task<std::shared_ptr<void>> withdraw(Effect effect, std::string_view object) const;
+  base::Task<std::shared_ptr<void>> withdraw(Effect effect, std::string object,
+                                             bool isRemoval) const;
   bool hasGate() const { return gate_ && gate_->isActive(); }
   base::Task<> passGate(std::string_view target, Effect effect, std::string object) const;
 
@@ -76,6 +81,7 @@ class LocalEngine {
   EngineState& state_;
   ContainerListCache& lists_;
   Withdraw withdraw_;
+  BeforeRemoval beforeRemoval_;
 };
 
 }  // namespace docker

@@ -8,6 +8,7 @@
 #include "dns/settings.h"
 #include "ingress/routing/settings.h"
 #include "operations/cleanup/settings.h"
+#include "operations/logs/settings.h"
 #include "operations/monitoring/settings.h"
 #include "operations/providers/settings.h"
 #include "overlay/model/settings.h"
@@ -26,6 +27,6 @@ using ModuleSettings =
                         overlay::NetworkSettings, dns::NameSettings, ingress::BalanceSettings,
                         storage::StorageSettings, monitoring::HistorySettings, apps::StackSettings,
                         auth::AccessSettings, audit::AuditSettings, providers::ProviderSettings,
-                        cleanup::CleanupSettings>;
+                        cleanup::CleanupSettings, logs::KeptLogSettings>;
 
 }  // namespace proxy

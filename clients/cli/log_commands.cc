@@ -23,6 +23,8 @@ std::string logTarget(const Context& context) {
   return "/drover/logs?timestamps=1&filters=" + escaped(json.endObject().text()) +
          "&follow=" + (context.has("follow") ? "1" : "0") +
          "&tail=" + escaped(context.value("tail", "all")) +
+         (context.has("previous") ? "&previous=1" : "") +
+         (context.has("grep") ? "&grep=" + escaped(context.value("grep")) : "") +
          (context.has("since") ? "&since=" + escaped(context.value("since")) : "");
 }
 
@@ -47,6 +49,14 @@ void printLogLine(Context& context, const LogLine& line, size_t& width) {
   (line.isStderr ? context.err : context.out) << source.append(line.text).append("\n");
 }
 
+void requireSearch(const Context& context, const base::Head& head) {
+  if (!context.has("previous") && !context.has("grep")) return;
+  for (size_t i = 0; i < head.size(); i++) {
+    if (head[i].name == "Drover-Log-Search") return;
+  }
+  throw std::runtime_error("this droverd supports neither --previous nor --grep; upgrade it");
+}
+
 int logs(Context& context) {
   LogDecoder decoder;
   size_t width = 0;
@@ -55,6 +65,7 @@ int logs(Context& context) {
                       [&](const base::Head& head, std::string_view data) {
                         if (!down) {
                           down.emplace();
+                          requireSearch(context, head);
                           for (size_t i = 0; i < head.size(); i++) {
                             if (head[i].name == "Drover-Unreachable")
                               down->push_back("node " + std::string(head[i].value) +
@@ -78,6 +89,8 @@ Commands logCommands() {
            {{"--filter", "KEY=VALUE", "Select by name, id, label, service, stack or node", true},
             {"-f,--follow", "", "Follow the logs, including those of containers that start later"},
             formatOption,
+            {"--grep", "PATTERN", "Show only the lines that match a regular expression (RE2)"},
+            {"-p,--previous", "", "Show the logs of stopped and removed containers instead"},
             {"--since", "TIME", "Show logs since a time, such as 2026-01-31T12:00:00Z or 30m"},
             {"--stack", "NAME", "Select a stack or a Compose project", true},
             {"-n,--tail", "NUMBER", "Number of lines from the end of each log (default all)"},

@@ -56,10 +56,12 @@ void addApiDescription(catalog::ApiRoutes& routes) {
           Target::volume, "Streams a snapshot, which may be `latest`.", "application/x-tar");
   content(
       "/drover/"
-      "logs?filters&follow:boolean&since&tail&timestamps:boolean&stdout:boolean&stderr:boolean",
+      "logs?filters&follow:boolean&since&tail&timestamps:boolean&stdout:boolean&stderr:boolean"
+      "&grep&previous:boolean",
       "container.logs", Target::inBody,
       "Streams merged logs; each line starts with `name=NAME,node=NODE`. The filters are `target`, "
-      "`name`, `id`, `label`, `service`, `stack` and `node`.",
+      "`name`, `id`, `label`, `service`, `stack` and `node`. `grep` is a regular expression, and "
+      "`previous` selects stopped and removed containers.",
       "application/vnd.docker.multiplexed-stream");
   for (const char* page : {"/drover/ui", "/drover/ui/"})
     content(page, "ui.read", Target::none, "Returns the page of the web UI.", "text/html");

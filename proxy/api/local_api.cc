@@ -121,7 +121,8 @@ base::Task<> LocalApi::passWith(Exchange& exchange, RouteMatch match, RelayOptio
   options.hijack = match.route().flow == Flow::hijack;
   if (hasGate() && exchange.request().method() != "GET")
     co_await passGate(exchange.request().target(), effect, std::string(match.object));
-  std::shared_ptr<void> withdrawn = co_await withdraw(effect, match.object);
+  std::shared_ptr<void> withdrawn =
+      co_await withdraw(effect, std::string(match.object), exchange.request().method() == "DELETE");
   docker::ContainerListCache::Change change(lists_, effect, match.object);
   if (effect != docker::Effect::none) {
     options.onAnswer = [&change](int status, std::string_view body) {

@@ -13,15 +13,17 @@ namespace proxy {
 class LogCalls {
  public:
   // All must outlive it.
-  explicit LogCalls(const ApiContext& parts) : parts_(parts) {}
+  LogCalls(const ApiContext& parts, KeptLogCalls& kept) : parts_(parts), kept_(kept) {}
 
   base::Task<> logs(Exchange& exchange, RouteMatch match);
 
  private:
   // Adds the names of nodes that are down and have selected containers to `down`.
-  std::vector<LogSource> select(const LogSelection& selection, std::set<std::string>& down) const;
+  std::vector<LogSource> select(const LogSelection& selection, bool areEnded,
+                                std::set<std::string>& down) const;
 
   ApiContext parts_;
+  KeptLogCalls& kept_;
 };
 
 }  // namespace proxy

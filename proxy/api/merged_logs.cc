@@ -1,11 +1,14 @@
 #include "proxy/api/merged_logs.h"
 
 #include <algorithm>
+#include <deque>
 #include <optional>
 #include <utility>
 
 #include "base/fault.h"
 #include "base/http_heads.h"
+#include "base/http_stream.h"
+#include "base/rfc3339.h"
 #include "base/wall_clock.h"
 #include "cluster/catalog/unprotected.h"
 #include "docker/status_text.h"
@@ -31,8 +34,8 @@ MergedLogs::MergedLogs(const ApiContext& parts, Sources sources, docker::Query q
     : parts_(parts),
       sources_(std::move(sources)),
       query_(std::move(query)),
-      format_(format),
-      merger_(format, query_.flag("follow") ? LogMerger::livePatience : pastLogsPatience),
+      format_(std::move(format)),
+      merger_(format_, query_.flag("follow") ? LogMerger::livePatience : pastLogsPatience),
       streams_(base::tellFaults(parts.log, "merged logs")) {}
 
 // `tail` applies only to the containers that existed when the request arrived.
@@ -87,30 +90,49 @@ base::Task<> MergedLogs::read(std::string container, cluster::Node node, std::st
     co_await catalog::requireUnprotected(parts_.restrictions, allowlist::Reference::Kind::container,
                                          container);
   std::string request = "GET " + target + " HTTP/1.1\r\nHost: docker\r\n\r\n";
-  base::HttpClient& server = parts_.nodeClient.clientFor(node);
-  std::unique_ptr<base::HttpConnection> connection = co_await server.connect(true);
-  co_await connection->stream->write(request);
-  co_await connection->readHead(false);
-  base::MessageReader& reader = connection->reader;
-  if (reader.head().status() != 200) co_return;
-  std::string text;
-  reader.collectInto(&text);
-  for (;;) {
-    size_t used = reader.feedBody(connection->rest);
-    connection->rest.erase(0, used);
-    if (!text.empty()) {
-      merger_.push(container, text, now());
-      news_.fire();
-    }
-    text.clear();
-    if (reader.bodyDone()) co_return;
-    while (merger_.isFull(container)) co_await room_.wait();
-    co_await connection->stream->readable();
-    std::span<char> buffer = parts_.loop.scratch();
-    std::optional<size_t> got = connection->stream->tryRead(buffer);
-    if (!got) continue;
-    if (*got == 0 && !reader.endOfStream()) co_return;
-    connection->rest.assign(buffer.data(), *got);
+  base::TakePiece take = std::bind_front(&MergedLogs::takePiece, this, container);
+  co_await base::streamResponse(parts_.nodeClient.clientFor(node), std::move(request),
+                                std::move(take));
+}
+
+base::Task<> MergedLogs::takePiece(std::string container, std::string piece) {
+  merger_.push(container, piece, now());
+  news_.fire();
+  while (merger_.isFull(container)) co_await room_.wait();
+}
+
+void MergedLogs::prepend(KeptLogCalls& calls, std::vector<KeptSource> kept) {
+  keptCalls_ = &calls;
+  if (!query_.has("tail") || query_.number("tail") != 0) kept_ = std::move(kept);
+}
+
+// The response has begun, so an error can only be a line of it.
+base::Task<> MergedLogs::fetchKept(KeptSource source, std::optional<std::string>& frames) {
+  std::string out;
+  try {
+    const std::string text = co_await keptCalls_->read(source, query_);
+    logs::eachLine(text, [&](const logs::LogLine& line) {
+      appendLogLine(out, format_, line.isStderr ? 2 : 1, line.time, source.details, line.message);
+    });
+  } catch (const std::exception& error) {
+    appendLogLine(out, format_, 2, base::rfc3339Now(), source.details,
+                  std::string("drover cannot read the kept log: ") + error.what() + "\n");
+  }
+  frames = std::move(out);
+}
+
+// A few are searched at a time, which bounds the memory.
+base::Task<> MergedLogs::sendKept(Exchange& exchange) {
+  constexpr size_t readAhead = 6;
+  std::deque<std::optional<std::string>> results;
+  base::Scope reads(base::tellFaults(parts_.log, "kept logs"));
+  for (auto next = kept_.begin(); next != kept_.end() || !results.empty(); results.pop_front()) {
+    while (next != kept_.end() && results.size() < readAhead)
+      reads.spawn(fetchKept(*next++, results.emplace_back()));
+    while (!results.front()) co_await reads.taskEnded().wait();
+    if (results.front()->empty()) continue;
+    const std::string chunk = base::httpChunk(*results.front());
+    co_await exchange.stream->write(chunk);
   }
 }
 
@@ -133,6 +155,7 @@ base::Task<> MergedLogs::run(Exchange& exchange, std::string_view common,
   base::appendDate(head);
   head += "Connection: close\r\nTransfer-Encoding: chunked\r\n\r\n";
   co_await exchange.stream->write(head);
+  co_await sendKept(exchange);
 
   bool isGone = false;
   const bool follows = query_.flag("follow");

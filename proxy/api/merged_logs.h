@@ -11,6 +11,7 @@
 
 #include "docker/query.h"
 #include "proxy/api/api_context.h"
+#include "proxy/api/kept_log_calls.h"
 #include "proxy/merge/merge_logs.h"
 
 namespace proxy {
@@ -28,11 +29,17 @@ class MergedLogs {
   using Sources = std::function<std::vector<LogSource>()>;
   MergedLogs(const ApiContext& parts, Sources sources, docker::Query query, LogFormat format);
 
+  // These logs of removed containers come first, one after the other. `calls` must outlive it.
+  void prepend(KeptLogCalls& calls, std::vector<KeptSource> kept);
+
   // Streams until all logs have ended, or the client disconnects. A non-admin gets no logs of
   // protected containers.
   base::Task<> run(Exchange& exchange, std::string_view common, std::string_view version);
 
  private:
+  base::Task<> sendKept(Exchange& exchange);
+  base::Task<> fetchKept(KeptSource source, std::optional<std::string>& frames);
+  base::Task<> takePiece(std::string container, std::string piece);
   void followNew();
   base::Task<> follow(LogSource source, cluster::Node node, std::string target);
   base::Task<> read(std::string container, cluster::Node node, std::string target);
@@ -48,6 +55,8 @@ class MergedLogs {
 
   ApiContext parts_;
   Sources sources_;
+  KeptLogCalls* keptCalls_ = nullptr;
+  std::vector<KeptSource> kept_;
   docker::Query query_;
   LogFormat format_;
   LogMerger merger_;

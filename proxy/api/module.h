@@ -41,7 +41,7 @@ struct ApiModule {
             scheduler::Module& placement, volumes::Module& volumes, overlay::Module& overlay,
             ingress::Module& ingress, health::Module& health, orchestrator::Module& orchestrator,
             services::Module& services, storage::Module& storage, rollouts::Rollouts& rollouts,
-            const cleanup::NeededImages& neededImages, bool swarmApi);
+            const cleanup::NeededImages& neededImages, logs::Store& logStore, bool swarmApi);
 
   const ApiContext shared;
   ObjectCalls objects;
@@ -62,6 +62,7 @@ struct ApiModule {
   PeerApi peers;
   ClientCertificates clientCertificates;
   BalanceCalls clones;
+  KeptLogCalls keptLogs;
   ServiceCalls serviceCalls;
   DataCalls data;
   PruneCalls prunes;

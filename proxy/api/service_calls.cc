@@ -374,6 +374,12 @@ base::Task<> ServiceCalls::taskList(Exchange& exchange, RouteMatch match) {
 }
 
 base::Task<> ServiceCalls::inspectTask(Exchange& exchange, RouteMatch match) {
+  if (const auto removed = removedTasks_.find(objectOf(match));
+      removed != removedTasks_.end() && parts_.loop.now() < removed->second.second &&
+      !parts_.directory.tasksOf(removed->second.first.service).contains(removed->first)) {
+    const std::string shown = shownTask(removed->second.first) + "\n";
+    co_return co_await sendJson(exchange, 200, parts_.local.commonHeaders(), shown);
+  }
   const Task& found = task(objectOf(match));
   uint64_t pid = co_await pidOf(found.container, found.node);
   std::string body = shownTask(task(objectOf(match)), pid) + "\n";
@@ -381,6 +387,26 @@ base::Task<> ServiceCalls::inspectTask(Exchange& exchange, RouteMatch match) {
 }
 
 // ---- logs
+
+static std::string taskDetails(const std::string& node, const std::string& service,
+                               const std::string& task) {
+  return "com.docker.swarm.node.id=" + node + ",com.docker.swarm.service.id=" + service +
+         ",com.docker.swarm.task.id=" + task;
+}
+
+void ServiceCalls::rememberRemoved(const KeptSource& kept) {
+  constexpr std::chrono::hours visibleFor(1);
+  catalog::ContainerFacts facts;
+  facts.labels.assign(kept.log.labels.begin(), kept.log.labels.end());
+  facts.created = kept.log.createdAt;
+  std::optional<Task> found =
+      services::taskOf(kept.log.id, facts, std::string(kept.node.id.text()));
+  if (!found) return;
+  found->desired = services::Desired::remove;
+  found->state = services::State::shutdown;
+  found->changed = std::chrono::seconds(kept.log.removedAt);
+  removedTasks_[found->id] = {*found, parts_.loop.now() + visibleFor};
+}
 
 base::Task<> ServiceCalls::logs(Exchange& exchange, RouteMatch match) {
   std::string service = parts_.edits.service(objectOf(match)).id;
@@ -410,13 +436,24 @@ base::Task<> ServiceCalls::sendLogs(Exchange& exchange, RouteMatch match, std::s
       if ((!task.empty() && task != id) || each.container.empty() ||
           each.state < services::State::starting)
         continue;
-      found.push_back({each.container, each.node,
-                       "com.docker.swarm.node.id=" + each.node + ",com.docker.swarm.service.id=" +
-                           service + ",com.docker.swarm.task.id=" + id});
+      found.push_back({each.container, each.node, taskDetails(each.node, service, id)});
     }
     return found;
   };
+  std::vector<std::string> selected{"com.docker.swarm.service.id=" + service};
+  if (!task.empty()) selected.push_back("com.docker.swarm.task.id=" + task);
+  const std::string filters =
+      base::JsonWriter().object().members("label", selected).endObject().text();
+  KeptLogCalls::Found kept = co_await parts_.keptLogs.find(filters, exchange.principal.isAdmin());
+  std::erase_if(removedTasks_,
+                [this](const auto& each) { return parts_.loop.now() >= each.second.second; });
+  for (KeptSource& each : kept.sources) {
+    each.details = taskDetails(std::string(each.node.id.text()), service,
+                               each.log.labels["com.docker.swarm.task.id"]);
+    rememberRemoved(each);
+  }
   MergedLogs logs(parts_, std::move(sources), std::move(query), format);
+  logs.prepend(parts_.keptLogs, std::move(kept.sources));
   co_await logs.run(exchange, parts_.local.commonHeaders(), match.version);
 }
 

@@ -7,6 +7,7 @@
 #include "ingress/balancer.h"
 #include "overlay/model/network_directory.h"
 #include "proxy/api/api_context.h"
+#include "proxy/api/kept_log_calls.h"
 #include "workloads/orchestrator/images/image_trust.h"
 #include "workloads/orchestrator/move/draining.h"
 #include "workloads/services/store/service_directory.h"
@@ -24,6 +25,7 @@ class ServiceCalls {
     const orchestrator::Draining& draining;
     const ingress::Balancer& balancer;
     orchestrator::ImageTrust& images;
+    KeptLogCalls& keptLogs;
   };
   // All must outlive it.
   explicit ServiceCalls(Parts parts) : parts_(parts) {}
@@ -54,7 +56,12 @@ class ServiceCalls {
   base::Task<> sendLogs(Exchange& exchange, RouteMatch match, std::string service,
                         std::string task);
 
+  void rememberRemoved(const KeptSource& kept);
+
   Parts parts_;
+  // The CLI inspects the task of each line of a service's logs, and fails if there is none. The
+  // removed tasks whose logs this node has sent therefore stay visible for a while.
+  std::map<std::string, std::pair<services::Task, base::Time>> removedTasks_;
 };
 
 }  // namespace proxy

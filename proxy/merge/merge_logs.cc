@@ -73,21 +73,23 @@ void LogMerger::pushLine(Stream& stream, char number, std::string_view line, Tim
   size_t space = std::min(line.find(' '), line.size());
   Line kept{std::string(line.substr(0, space)), number,
             std::string(line.substr(std::min(space + 1, line.size()))), now + patience_};
-  stream.bytes += line.size();
   if (kept.at > stream.latest) stream.latest = kept.at;
+  if (format_.selects && !format_.selects(kept.text)) return;
+  stream.bytes += line.size();
   stream.lines.push_back(std::move(kept));
 }
 
-void LogMerger::append(std::string& out, const Stream& stream, const Line& line) const {
-  std::string text;
-  if (format_.withTimes) text += line.at + " ";
-  if (format_.withDetails) text += stream.details + " ";
-  text += line.text;
-  if (!format_.isTerminal) {
-    out.append({line.stream, 0, 0, 0});
+void appendLogLine(std::string& out, const LogFormat& format, char stream, std::string_view time,
+                   std::string_view details, std::string_view text) {
+  const size_t size = (format.withTimes ? time.size() + 1 : 0) +
+                      (format.withDetails ? details.size() + 1 : 0) + text.size();
+  if (!format.isTerminal) {
+    out.append({stream, 0, 0, 0});
     for (int shift = 24; shift >= 0; shift -= 8)
-      out.push_back(static_cast<char>(text.size() >> shift & 0xff));
+      out.push_back(static_cast<char>(size >> shift & 0xff));
   }
+  if (format.withTimes) out.append(time).append(" ");
+  if (format.withDetails) out.append(details).append(" ");
   out += text;
 }
 
@@ -109,7 +111,8 @@ std::string LogMerger::take(Time now) {
     if (first == streams_.end()) break;
     Stream& stream = first->second;
     if (!isWhole && now < stream.lines.front().until) break;
-    append(out, stream, stream.lines.front());
+    const Line& line = stream.lines.front();
+    appendLogLine(out, format_, line.stream, line.at, stream.details, line.text);
     stream.bytes -= std::min(stream.bytes,
                              stream.lines.front().text.size() + stream.lines.front().at.size() + 1);
     stream.lines.pop_front();

@@ -11,6 +11,7 @@
 #include <chrono>
 #include <cstdint>
 #include <deque>
+#include <functional>
 #include <map>
 #include <optional>
 #include <string>
@@ -23,7 +24,12 @@ struct LogFormat {
   bool withTimes = false;
   bool withDetails = false;
   bool takesTerminals = false;  // streams without frames may be among those with frames
+  std::function<bool(std::string_view text)> selects = nullptr;  // null for all lines
 };
+
+// Appends a line as the client wants it. `stream` is 1 for stdout and 2 for stderr.
+void appendLogLine(std::string& out, const LogFormat& format, char stream, std::string_view time,
+                   std::string_view details, std::string_view text);
 
 class LogMerger {
  public:
@@ -32,7 +38,7 @@ class LogMerger {
   // `patience`: for how long a line waits for streams that have told of no later one.
   static constexpr Time livePatience{200};
   explicit LogMerger(LogFormat format, Time patience = livePatience)
-      : format_(format), patience_(patience) {}
+      : format_(std::move(format)), patience_(patience) {}
 
   // A stream begins. `details`: what its lines begin with if they are asked for.
   void add(const std::string& stream, std::string details);
@@ -69,7 +75,6 @@ class LogMerger {
   };
 
   void pushLine(Stream& stream, char number, std::string_view line, Time now);
-  void append(std::string& out, const Stream& stream, const Line& line) const;
 
   LogFormat format_;
   Time patience_;

@@ -1,0 +1,127 @@
+#include "operations/logs/keeper.h"
+
+#include "base/fault.h"
+#include "base/http_stream.h"
+#include "base/scope_guard.h"
+#include "base/url.h"
+#include "base/wall_clock.h"
+#include "cluster/agent/environments.h"
+
+namespace logs {
+namespace {
+
+// The engine keeps sending a log whose container is gone, once it has opened the files. A removal
+// therefore waits longer only for the first bytes.
+constexpr base::milliseconds awaitEndFor(250), awaitBeginFor(2'000), readFor(30'000);
+constexpr size_t maxLabelBytes = 4096, maxLabelValue = 256;
+
+bool isKept(const catalog::ContainerFacts& facts) {
+  return !facts.names.empty() && (catalog::findLabel(facts.labels, "com.docker.swarm.task.id") ||
+                                  catalog::findLabel(facts.labels, "com.docker.compose.project"));
+}
+
+// Docker's own come first, because they say what the container belonged to.
+std::map<std::string, std::string> keptLabels(const catalog::LabelList& all) {
+  std::map<std::string, std::string> kept;
+  size_t bytes = 0;
+  for (const bool isDockers : {true, false}) {
+    for (const auto& [key, value] : all) {
+      const size_t size = key.size() + value.size();
+      if (key.starts_with("com.docker.") != isDockers || value.size() > maxLabelValue ||
+          bytes + size > maxLabelBytes)
+        continue;
+      kept.emplace(key, value);
+      bytes += size;
+    }
+  }
+  return kept;
+}
+
+}  // namespace
+
+Keeper::Keeper(catalog::Context& context, Store& store)
+    : context_(context), store_(store), tasks_(base::tellFaults(context.log, "kept logs")) {
+  if (store.isOn()) context.local.beforeRemovals(std::bind_front(&Keeper::beforeRemoval, this));
+}
+
+base::Task<> Keeper::beforeRemoval(std::string object) {
+  const auto* entry = context_.index.find(base::decodePath(object).value_or(object)).entry;
+  if (!entry || entry->second.owner != context_.nodes.self() || !isKept(entry->second)) co_return;
+  const auto [found, isNew] = readings_.try_emplace(entry->first, std::make_shared<Reading>());
+  const std::shared_ptr<Reading> reading = found->second;
+  if (isNew) {
+    const catalog::ContainerFacts& facts = entry->second;
+    tasks_.spawn(keep({entry->first, facts.names.front(), keptLabels(facts.labels), facts.created,
+                       base::unixTime(), ""},
+                      reading));
+  }
+  const base::Time began = context_.loop.now();
+  base::Timer timer(context_.loop);
+  for (;;) {
+    const base::milliseconds left =
+        began + (reading->hasBegun ? awaitEndFor : awaitBeginFor) - context_.loop.now();
+    if (reading->hasEnded || left.count() <= 0) co_return;
+    timer.start(left, [reading] { reading->changed.fire(); });
+    co_await reading->changed.wait();
+    co_await context_.loop.nextTurn();
+  }
+}
+
+// Without members, nothing is examined, and the log stays with the admins.
+base::Task<std::string> Keeper::memberEnvironmentOf(std::string id) {
+  catalog::ProtectedObjects* objects = context_.restrictions.protectedObjects;
+  if (!objects || !context_.restrictions.hasNonAdmins) co_return std::string();
+  const allowlist::Reference container{allowlist::Reference::Kind::container, std::move(id), ""};
+  try {
+    const std::string why = co_await objects->whyProtected(container);
+    if (why.empty()) co_return cluster::ownEnvironmentName(context_.agent);
+  } catch (const base::ApiError& error) {
+    context_.log.debug("cannot tell whether a log is protected", {{"reason", error.what()}});
+  }
+  co_return std::string();
+}
+
+// Some logging drivers cannot be read, for which the engine responds with 501.
+base::Task<> Keeper::readLog(std::string id, std::shared_ptr<Reading> reading) {
+  base::TakePiece take = std::bind_front(
+      [](std::shared_ptr<Reading> into, std::string piece) -> base::Task<> {
+        into->tail.push(piece);
+        if (!piece.empty() && !std::exchange(into->hasBegun, true)) into->changed.fire();
+        co_return;
+      },
+      std::move(reading));
+  const std::string request =
+      "GET /containers/" + id +
+      "/logs?stdout=1&stderr=1&timestamps=1&tail=" + std::to_string(maxKeptLines) +
+      " HTTP/1.1\r\nHost: docker\r\n\r\n";
+  base::HttpClient& engine = context_.nodeClient.clientFor(catalog::NodeClient::here());
+  co_await base::streamResponse(engine, request, std::move(take));
+}
+
+base::Task<> Keeper::keep(KeptLog log, std::shared_ptr<Reading> reading) {
+  const base::ScopeGuard forget([this, id = log.id] { readings_.erase(id); });
+  log.environment = co_await memberEnvironmentOf(log.id);
+  std::string error;
+  {
+    base::Timer deadline(context_.loop);
+    base::Scope stream(base::tellFaults(context_.log, "kept log of " + log.name));
+    stream.spawn(readLog(log.id, reading));
+    deadline.start(readFor, [&stream] { stream.taskEnded().fire(); });
+    if (!stream.empty()) co_await stream.taskEnded().wait();
+    co_await context_.loop.nextTurn();
+    if (!stream.empty()) error = "the engine took too long, so its end is missing";
+  }
+  try {
+    std::string text = reading->tail.finish();
+    if (!text.empty()) co_await store_.add(log, std::move(text));
+  } catch (const std::exception& failure) {
+    error = failure.what();
+  }
+  if (!error.empty())
+    context_.log.warn("cannot keep the log of a container",
+                      {{"container", log.name}, {"reason", error}});
+  reading->hasEnded = true;
+  reading->changed.fire();
+}
+
+}  // namespace logs
