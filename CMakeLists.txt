@@ -177,7 +177,7 @@ endfunction()
 
 # These rooms wait for engines and people, not for the CPU. Optimized for size, their code is a third
 # smaller and compiles in three quarters of the time.
-set(DROVER_SMALL_ROOMS alerts api apps cleanup cli diagnosis hooks orchestrator pools providers rollouts
+set(DROVER_SMALL_ROOMS alerts api apps cleanup cli cron diagnosis hooks orchestrator pools providers rollouts
                        signin storage templates verifier volumes zones)
 
 # A library for each room, of all sources in its folder and below, which links the rooms that it may
@@ -251,7 +251,9 @@ drover_room(operations/monitoring USES services WITH PkgConfig::SQLITE)
 drover_room(operations/providers USES services hooks)
 drover_room(operations/pools USES providers monitoring storage)
 drover_room(operations/zones USES providers dns WITH PkgConfig::LDNS)
-drover_room(operations/alerts USES monitoring storage providers)
+drover_room(operations/logs USES catalog WITH PkgConfig::RE2 PkgConfig::ZSTD)
+drover_room(operations/cron USES services WITH PkgConfig::SQLITE)
+drover_room(operations/alerts USES monitoring storage providers cron)
 include(shipped_files)
 include(merge_image)
 drover_room(workloads/apps USES services hooks templates

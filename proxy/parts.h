@@ -15,7 +15,9 @@
 #include "dns/module.h"
 #include "operations/alerts/module.h"
 #include "operations/cleanup/module.h"
+#include "operations/cron/module.h"
 #include "operations/diagnosis/module.h"
+#include "operations/logs/module.h"
 #include "operations/pools/module.h"
 #include "operations/zones/module.h"
 #include "overlay/cloud_metadata.h"
@@ -131,10 +133,12 @@ struct Parts : Foundation {
   pools::Module pools{context, scheduler,  orchestrator, services,
                       storage, monitoring, providers,    options.settings};
   zones::Module zones{context, ingress, services, providers};
-  alerts::Module alerts{context, overlay, ingress, services, hooks, storage, monitoring, providers};
-  apps::Module apps{context, scheduler,        overlay,
-                    ingress, orchestrator,     services,
-                    hooks,   options.settings, options.agent.stateDir};
+  logs::Module logs{context, options.settings, options.agent.stateDir};
+  cron::Module cron{context, services, options.agent.stateDir};
+  alerts::Module alerts{context, overlay,    ingress,   services, hooks,
+                        storage, monitoring, providers, cron};
+  apps::Module apps{context,  scheduler, overlay,        ingress,          orchestrator,
+                    services, hooks,     storage.stacks, options.settings, options.agent.stateDir};
   rollouts::Module rollouts{context, scheduler, ingress, orchestrator, services, hooks};
   cleanup::Module cleanup{context, orchestrator,     services,
                           apps,    options.settings, options.agent.stateDir};
@@ -161,6 +165,7 @@ struct Parts : Foundation {
                      storage,
                      rollouts.rollouts,
                      cleanup.needed,
+                     logs.store,
                      options.swarmApi};
 };
 

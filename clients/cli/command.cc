@@ -12,7 +12,7 @@ const Commands& allCommands() {
           placementCommands, routingCommands,   cloneCommands, webhookCommands, volumeCommands,
           backupCommands,    jobCommands,       topCommands,   alertCommands,   poolCommands,
           zoneCommands,      uiCommands,        stackCommands, buildCommands,   previewCommands,
-          cleanupCommands,   catalogCommands})
+          cleanupCommands,   catalogCommands,   cronCommands})
       std::ranges::move(provide(), std::back_inserter(commands));
     std::ranges::sort(commands, {}, &Command::path);
     return commands;
@@ -32,6 +32,7 @@ const std::vector<Group>& allGroups() {
       {"cert", "Manage HTTPS certificates"},
       {"container", "Clone containers"},
       {"credential", "Manage long-lived certificates and tokens"},
+      {"cron", "Inspect and run scheduled jobs"},
       {"dns", "Inspect service discovery", "names"},
       {"env", "Manage environments"},
       {"invite", "Manage invitation links"},

@@ -69,6 +69,7 @@ Commands webhookCommands();
 Commands volumeCommands();
 Commands backupCommands();
 Commands jobCommands();
+Commands cronCommands();
 Commands topCommands();
 Commands alertCommands();
 Commands auditCommands();

@@ -41,6 +41,7 @@ class RuleCheck {
     if (name_ == "crash-loop") checkCrashes();
     if (name_ == "route-down") checkFailingRoutes();
     if (name_ == "sync-failed") checkSyncs();
+    if (name_ == "cron-failed") checkJobs();
     if (name_ == "volume-lost") checkVolumes(facts_.lostVolumes, " is lost: ");
     if (name_ == "volume-unprotected") checkVolumes(facts_.unprotectedVolumes, " is at risk: ");
   }
@@ -184,6 +185,11 @@ class RuleCheck {
   void checkFailingRoutes() {
     for (const auto& [name, reason] : facts_.failingRoutes)
       add(true, name, "", std::string("Route ").append(name).append(" cannot serve: ") + reason);
+  }
+
+  void checkJobs() {
+    for (const auto& [name, reason] : facts_.failedJobs)
+      add(true, name, "", ("The last run of job " + name).append(" did not succeed: ") + reason);
   }
 
   void checkVolumes(const std::map<std::string, std::string>& reasons, const char* verdict) {

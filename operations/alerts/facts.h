@@ -71,6 +71,7 @@ struct Facts {
   bool isCrashWindowFull = true;
   std::vector<BackupFacts> backups;
   std::map<std::string, std::string> lostVolumes, unprotectedVolumes;  // the reason, by name
+  std::map<std::string, std::string> failedJobs;                       // likewise
   std::map<std::string, std::string> failingRoutes;   // the reason, by the route's name
   std::map<std::string, std::string> providerErrors;  // by "pool NAME" or "zone NAME"
 };

@@ -8,8 +8,10 @@ namespace alerts {
 
 Module::Module(catalog::Context& c, overlay::Module& overlay, ingress::Module& ingress,
                services::Module& services, hooks::Module& hooks, storage::Module& storage,
-               const monitoring::Module& monitoring, const providers::Module& providers)
-    : observer({c, overlay, ingress, services.directory, storage.site, monitoring, providers}),
+               const monitoring::Module& monitoring, const providers::Module& providers,
+               cron::Module& cron)
+    : observer({c, overlay, ingress, services.directory, storage.site, monitoring, providers,
+                cron.requests}),
       monitor({c, c.store, [this](const Rules& rules) { return observer.observe(rules); },
                [&hooks](const hooks::Event& event) { hooks.runner.tell(event); }}),
       repetition(c,

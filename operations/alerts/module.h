@@ -11,7 +11,8 @@ namespace alerts {
 struct Module {
   Module(catalog::Context& c, overlay::Module& overlay, ingress::Module& ingress,
          services::Module& services, hooks::Module& hooks, storage::Module& storage,
-         const monitoring::Module& monitoring, const providers::Module& providers);
+         const monitoring::Module& monitoring, const providers::Module& providers,
+         cron::Module& cron);
 
   Observer observer;
   Monitor monitor;

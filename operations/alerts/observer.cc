@@ -5,6 +5,7 @@
 
 #include "base/hash.h"
 #include "base/wall_clock.h"
+#include "storage/jobs/directory_adoption.h"
 #include "storage/jobs/targets.h"
 #include "workloads/orchestrator/model/container_labels.h"
 #include "workloads/services/plan/plan.h"
@@ -87,6 +88,7 @@ Facts Observer::observe(const Rules& rules) {
   addServices(facts);
   addCrashes(facts);
   addVolumes(facts);
+  facts.failedJobs = sources_.cron.failures();
   facts.failingRoutes = sources_.ingress.failingRoutes();
   for (const providers::Failure& each : sources_.providers.failures())
     facts.providerErrors.emplace(each.kind + " " + each.name, each.error);
@@ -175,6 +177,9 @@ void Observer::addCrashes(Facts& facts) const {
 }
 
 void Observer::addVolumes(Facts& facts) const {
+  for (storage::UnprotectedDirectory& each : storage::unprotectedDirectories(sources_.storage)) {
+    if (!each.isSkipped) facts.unprotectedVolumes[each.name] = std::move(each.reason);
+  }
   for (const auto& [id, volume] : sources_.storage.volumes.all()) {
     if (volume.removed) continue;
     storage::VolumeStatus status = sources_.storage.reports.of(volume);

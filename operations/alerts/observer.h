@@ -9,6 +9,7 @@
 #include "operations/alerts/facts.h"
 #include "operations/alerts/rule.h"
 #include "operations/alerts/windows.h"
+#include "operations/cron/module.h"
 #include "operations/monitoring/module.h"
 #include "operations/providers/module.h"
 #include "storage/module.h"
@@ -26,6 +27,7 @@ class Observer {
     const storage::Site& storage;
     const monitoring::Module& monitoring;
     const providers::Module& providers;
+    cron::Requests& cron;
   };
   explicit Observer(Sources sources);
   Observer(const Observer&) = delete;

@@ -43,6 +43,8 @@ constexpr BuiltIn builtIns[] = {
     {"certificate", 0s, "An HTTPS certificate expires within 14 days.", true},
     {"sync-failed", 10min, "The backups of a volume, a node pool or a DNS zone keep failing.",
      true},
+    {"cron-failed", 0s, "The last run of a scheduled job failed, timed out or was missed.", false,
+     true},
     {"volume-lost", 0s, "A volume is missing, empty or replaced on its home.", true, true},
     {"volume-unprotected", 1min,
      "A volume's labels are invalid, its snapshots fail, or its backups fail a check or a drill.",

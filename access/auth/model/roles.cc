@@ -26,11 +26,11 @@ constexpr ActionGroup actionGroups[] = {
      "system.read system.events container.read image.read network.read volume.read service.read "
      "secret.read config.read node.read cluster.read cluster.diagnose job.read catalog.read "
      "stack.read alert.read certificate.read balancer.read stats.read history.read "
-     "pool.read zone.read",
+     "pool.read zone.read cron.read",
      ""},
     {Permission::operate, "container.top webhook.read",
      "container.logs service.logs container.start container.stop container.restart container.kill "
-     "container.pause stack.update webhook.run alert.silence"},
+     "container.pause stack.update webhook.run cron.run alert.silence"},
     {Permission::deploy,
      "container.changes container.place container.resize exec.read registry.read catalog.lint",
      "container.create container.update container.rename container.remove container.exec "

@@ -91,7 +91,9 @@ void TaskRunner::carryOut(const Service& service, const Order& order) {
     if (service.isCompleted) {
       task.state = State::complete;
       task.desired = Desired::running;
-      task.warning = "it has completed earlier, and does not run again";
+      task.warning = service.asked.isScheduled
+                         ? "it runs on its schedule; see \"docker drover cron ls\""
+                         : "it has completed earlier, and does not run again";
     }
     adopt(std::move(task));
     return;
@@ -296,7 +298,11 @@ void TaskRunner::learn(const cluster::NodeId& owner, const std::string& containe
     if (!isOfHere || !found) return;
     // The labels lack a job's iteration, but an update removes the tasks of the earlier ones.
     const Service* service = parts_.directory.service(found->service).object;
-    if (service && service->revision == found->revision) found->iteration = service->iteration;
+    constexpr int64_t clockSkewSeconds = 5;
+    if (service &&
+        (service->run.isActive ? facts.created + clockSkewSeconds >= service->run.startedAt
+                               : service->revision == found->revision))
+      found->iteration = service->iteration;
     adopt(std::move(*found));
     task = tasks_.find(*id);
   }

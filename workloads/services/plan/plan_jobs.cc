@@ -19,6 +19,8 @@ Plan planJob(const Service& service, const Places& all, const PlanNodes& nodes, 
     for (uint64_t slot = 1; slot <= service.asked.replicas; slot++) places.try_emplace({slot, ""});
   }
   uint64_t under = 0, most = isGlobal(service.asked.mode) ? UINT64_MAX : service.asked.concurrency;
+  // Between its runs, a scheduled job gets no task except one that is created as completed.
+  const bool isIdle = service.asked.isScheduled && !service.run.isActive && !service.isCompleted;
   std::vector<PlaceKey> open;
   for (auto& [key, place] : places) {
     auto isOfNow = [&](const Task* task) { return task->iteration == service.iteration; };
@@ -30,13 +32,13 @@ Plan planJob(const Service& service, const Places& all, const PlanNodes& nodes, 
     for (const Task* each : place.tasks) {
       if (!isOfNow(each) || key.first > service.asked.replicas) {
         plan.orders.push_back({.what = What::remove, .task = each->id});
-      } else if (isLive(*each) && isLost(each)) {
+      } else if (isLive(*each) && (isLost(each) || isIdle)) {
         plan.orders.push_back({.what = What::stop, .task = each->id});
       } else {
         latest.tasks.push_back(each);
       }
     }
-    if (key.first > service.asked.replicas) continue;
+    if (key.first > service.asked.replicas || isIdle) continue;
     auto is = [&](auto fits) {
       return std::any_of(latest.tasks.begin(), latest.tasks.end(), fits);
     };

@@ -161,6 +161,10 @@ std::string encode(const Service& service) {
   json.member("Iteration", service.iteration).member("Executed", service.executed);
   if (service.hasUnfinishedStep) json.member("UnfinishedStep", true);
   if (service.isCompleted) json.member("TasksCompleted", true);
+  if (const ScheduledRun& run = service.run; !run.id.empty()) {
+    json.object("Run").member("ID", run.id).member("Scheduled", run.scheduledAt);
+    json.member("Started", run.startedAt).member("Active", run.isActive).endObject();
+  }
   json.member("Auth", service.auth).member("PreviousAuth", service.previousAuth);
   if (service.isRestricted(service.revision)) json.member("Restricted", true);
   if (service.hasMemberEdits != service.isRestricted(service.revision))
@@ -214,6 +218,11 @@ std::optional<Service> decodeService(std::string_view id, uint64_t index, std::s
       base::isTrue(json, base::member(json, "MemberRoutes") ? "MemberRoutes" : "Restricted");
   service.adoptedRoutes = base::text(json, "AdoptedRoutes");
   service.isCompleted = base::isTrue(json, "TasksCompleted");
+  const rapidjson::Value& run = base::child(json, "Run");
+  service.run = {std::string(base::text(run, "ID")),
+                 static_cast<int64_t>(base::number(run, "Scheduled") & UINT32_MAX),
+                 static_cast<int64_t>(base::number(run, "Started") & UINT32_MAX),
+                 base::isTrue(run, "Active")};
   return service;
 }
 

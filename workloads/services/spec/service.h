@@ -58,6 +58,15 @@ struct Template {
   bool operator==(const Template&) const = default;
 };
 
+// The last run of a scheduled job service. Times are seconds since 1970.
+struct ScheduledRun {
+  std::string id;
+  int64_t scheduledAt = 0;  // 0 for a run on request
+  int64_t startedAt = 0;
+  bool isActive = false;
+  bool operator==(const ScheduledRun&) const = default;
+};
+
 struct Service {
   std::string id;
   uint64_t index = 0;  // of the object's version
@@ -76,6 +85,7 @@ struct Service {
   bool hasUnfinishedStep = false;
   // Its job or step has completed in all slots, and must not run again until the spec is written.
   bool isCompleted = false;
+  ScheduledRun run;
   // Whether a non-admin has ever changed its routeLabelsOf(), and the digest of those that an admin
   // has written since. A rollback to any others makes them a member's again.
   bool hasMemberEdits = false;

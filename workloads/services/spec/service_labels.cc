@@ -12,6 +12,7 @@
 #include "labels/protected_label.h"
 #include "labels/routes.h"
 #include "labels/storage_policy.h"
+#include "workloads/services/spec/scheduled_jobs.h"
 
 namespace services {
 namespace {
@@ -77,6 +78,7 @@ std::vector<std::string> routeLabelErrors(const ServiceSpec& spec) {
 std::vector<std::string> labelErrors(const ServiceSpec& spec) {
   std::vector<std::string> errors = routeLabelErrors(spec);
   errors.push_back(labels::protectedLabelError(spec.json));
+  errors.push_back(cronError(spec));
   for (const auto& [key, value] : base::textMap(spec.json, "Labels"))
     errors.push_back(serviceLabelError(key, value));
   for (const rapidjson::Value& mount :
@@ -94,7 +96,8 @@ std::vector<std::string> misplacedLabelWarnings(const ServiceSpec& spec) {
   const LabelMap ofTasks = taskLabelsOf(spec);
   std::vector<std::string> warnings;
   for (const auto& [key, value] : base::textMap(spec.json, "Labels")) {
-    if (key.starts_with(droverPrefix) && !key.starts_with(routePrefix) && isContainerKey(key) &&
+    if (key.starts_with(droverPrefix) && !key.starts_with(routePrefix) &&
+        !labels::isCronLabel(key) && isContainerKey(key) &&
         std::ranges::count(sharedKeys, key) == 0 && !ofTasks.contains(key))
       warnings.push_back(key +
                          " has no effect as a service label; use --container-label, or labels "

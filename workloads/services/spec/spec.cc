@@ -10,6 +10,7 @@
 #include "labels/routes.h"
 #include "labels/text.h"
 #include "workloads/services/spec/constraint.h"
+#include "workloads/services/spec/scheduled_jobs.h"
 #include "workloads/services/spec/spec_json.h"
 #include "workloads/services/spec/task_files.h"
 
@@ -106,6 +107,12 @@ ServicePort readPort(const Value& json) {
   return port;
 }
 
+Mode givenMode(const ServiceSpec& document) {
+  Spec spec;
+  readMode(document.json, spec);
+  return spec.mode;
+}
+
 Spec readSpec(const ServiceSpec& document) {
   const Value& json = document.json;
   const Value& task = part(json, "TaskTemplate");
@@ -115,6 +122,7 @@ Spec readSpec(const ServiceSpec& document) {
   spec.update = readUpdate(json, "UpdateConfig");
   spec.rollback = readUpdate(json, "RollbackConfig");
   spec.restart = readRestart(task);
+  applySchedule(document, spec);
   spec.hasVirtualIps = text(part(json, "EndpointSpec"), "Mode") != "dnsrr";
   each(part(json, "EndpointSpec"), "Ports",
        [&](const Value& port) { spec.ports.push_back(readPort(port)); });

@@ -76,6 +76,7 @@ struct Spec {
   // A task that exits with status 0 has succeeded: it is not restarted, and no client expects it at
   // a port or a route.
   bool isStep = false;
+  bool isScheduled = false;              // a job that has tasks only for the runs of its schedule
   std::vector<std::string> dataVolumes;  // those of a stack's relative bind mounts
   std::vector<ServicePort> ports;
   std::vector<ServiceNetwork> networks;
@@ -109,6 +110,9 @@ struct ServiceSpec;  // spec_json.h
 
 // Ignores members that are invalid.
 Spec readSpec(const ServiceSpec& spec);
+
+// Returns the mode as it is written, which the labels of swarm-cronjob do not change.
+Mode givenMode(const ServiceSpec& spec);
 
 // Fails with dockerd's error if no service can be created from the spec. The name may be missing.
 base::Status validate(const ServiceSpec& spec);

@@ -22,6 +22,7 @@ const Service* dependencyOf(const Service& service, const std::string& name,
 }
 
 bool isReady(const Service& service, const ServiceDirectory& directory) {
+  if (service.asked.isScheduled) return true;
   const Progress progress = directory.progressOf(service);
   if (isJob(service.asked.mode))
     return progress.completed >= std::max<uint64_t>(service.asked.replicas, 1);

@@ -219,6 +219,8 @@ base::Task<std::string> ServiceEdits::createService(ServiceSpec spec, std::strin
   if (base::text(stored.json, "Name").empty())
     setMember(stored, "Name", rapidjson::Value(service.id.c_str(), 12, stored.json.GetAllocator()));
   setSpec(service, stored);
+  // Docker's CLI waits for the tasks of a job, so a scheduled one starts with completed tasks.
+  service.isCompleted = service.asked.isScheduled;
   if (rights == Rights::member) {
     co_await parts_.access.admit(service);
     parts_.access.requireRoom(parts_.access.growth(nullptr, service));
@@ -262,7 +264,7 @@ base::Task<> ServiceEdits::edit(std::string id, std::function<void(Service&)> ch
 }
 
 void ServiceEdits::takeSpec(Service& service, const ServiceSpec& spec, const Update& update) const {
-  Mode mode = service.asked.mode;
+  const Mode mode = givenMode(ServiceSpec(service.spec));
   std::string name = service.asked.name, before = service.spec;
   std::string auth = update.keepsPreviousAuth ? service.previousAuth : service.auth;
   const bool isUnchanged = ServiceSpec(before).json == spec.json;
@@ -297,8 +299,7 @@ void ServiceEdits::takeSpec(Service& service, const ServiceSpec& spec, const Upd
   tryContainer(service);
   if (service.asked.name != name)
     refuse(501, "Unimplemented", "renaming services is not supported");
-  if (service.asked.mode != mode)
-    refuse(501, "Unimplemented", "service mode change is not allowed");
+  if (givenMode(spec) != mode) refuse(501, "Unimplemented", "service mode change is not allowed");
   tryAnswerer(service);
   service.previous = std::move(before);
   service.status = {};
@@ -379,9 +380,11 @@ base::Task<> ServiceEdits::updateService(std::string reference, ServiceSpec spec
     if (update.author != Author::client)
       now.templates.front().isRestricted = update.author == Author::member;
     choosePorts(now, parts_.directory, parts_.hostPorts);
-    if (isJob(now.asked.mode)) {
+    // An update neither starts a scheduled job nor interrupts its run.
+    now.run.isActive = now.run.isActive && now.asked.isScheduled;
+    if (isJob(now.asked.mode) && !now.run.isActive) {
       now.iteration++;
-      now.isCompleted = false;
+      now.isCompleted = now.asked.isScheduled;
       now.executed = base::rfc3339Now();
     }
     now.written = now.index + 1;

@@ -1,0 +1,166 @@
+#include "operations/cron/dispatcher.h"
+
+#include "base/wall_clock.h"
+
+namespace cron {
+namespace {
+
+constexpr std::chrono::seconds startAgainAfter(1);
+// The time of day can jump, and the loop's timers do not follow it.
+constexpr std::chrono::seconds longestSleep(60);
+
+}  // namespace
+
+Dispatcher::Dispatcher(catalog::Context& context, Jobs& jobs, History& history,
+                       CommandRuns& commands, ServiceRuns& services)
+    : context_(context),
+      jobs_(jobs),
+      history_(history),
+      commands_(commands),
+      services_(services),
+      controller_(
+          context,
+          {.name = "cron",
+           .runsOn = catalog::RunsOn::leader,
+           .delay = base::milliseconds(50),
+           .resync = std::chrono::hours(1)},
+          [this] { return reconcile(); },
+          [this] {
+            tried_.clear();
+            fresh_.clear();
+          }) {
+  jobs.onChange([this] { controller_.wake(); });
+  context.feed.onObject(clockKind.prefix, [this](const std::string&) { controller_.wake(); });
+}
+
+// Removes the runs that have started, and frees those that their node has declined.
+void Dispatcher::settle(std::vector<DueRun>& due) {
+  std::erase_if(due, [this](DueRun& each) {
+    const auto tried = tried_.find(scheduledRun(each.job, each.time).id);
+    if (tried == tried_.end()) return false;
+    if (tried->second.attempt == Attempt::declined) each.node.clear();
+    return tried->second.attempt == Attempt::started;
+  });
+}
+
+Clock Dispatcher::advance(Clock clock, int64_t now, std::vector<Run>& missed) {
+  settle(clock.due);
+  const int64_t through = doneThrough(clock, now);
+  clock.through = through;
+  std::map<std::string, int64_t> newest;
+  for (const auto& [id, job] : jobs_.all()) {
+    const std::optional<int64_t> time =
+        lastDueTime(job.asked.schedule, std::max(through, job.since), now);
+    if (!time) continue;
+    clock.through = now;
+    if (!job.isStopped) clock.due.push_back({id, newest[id] = *time});
+  }
+  std::erase_if(clock.due, [&](DueRun& each) {
+    const Job* job = jobs_.find(each.job);
+    if (!job || job->isStopped) return true;
+    const Run run = scheduledRun(each.job, each.time);
+    const auto tried = tried_.find(run.id);
+    if (tried != tried_.end() && tried->second.attempt == Attempt::starting) return false;
+    const bool isOvertaken = newest.contains(each.job) && newest[each.job] > each.time;
+    if (isOvertaken || isMissed(job->asked, each.time, now)) {
+      const bool hasError = tried != tried_.end() && !tried->second.error.empty();
+      const bool lacksContainer = job->isCommand() && commands_.nodeFor(*job).empty();
+      missed.push_back(endedRun(run, state::missed,
+                                hasError ? "it could not be started: " + tried->second.error
+                                : lacksContainer
+                                    ? "no container was running"
+                                    : "the cluster had no leader with a quorum in time"));
+      return true;
+    }
+    if (job->isCommand() && each.node.empty()) {
+      each.node = commands_.nodeFor(*job);
+      fresh_.insert(run.id);
+    }
+    return false;
+  });
+  return clock;
+}
+
+base::Task<> Dispatcher::reconcile() {
+  if (jobs_.all().empty() || !context_.leadership.hasQuorum()) co_return;
+  // A job whose container is not known yet would lose its time.
+  if (!context_.leadership.isSynced(context_.leadership.enteredAt() + std::chrono::seconds(10)))
+    co_return controller_.wakeAfter(base::milliseconds(250));
+  const int64_t now = base::unixTime();
+  Clock clock;
+  std::vector<Run> missed;
+  const auto change = [&](std::optional<Clock>& stored) {
+    missed.clear();
+    clock = advance(stored.value_or(Clock()), now, missed);
+    return std::exchange(stored, clock).value_or(Clock()) != clock;
+  };
+  std::optional<Clock> known = context_.store.get(clockKind);
+  if (change(known)) co_await context_.store.update(clockKind, "", change, catalog::Wait::quorum);
+  history_.save(missed);
+  dispatch(clock);
+  wakeForNext(std::max(now, clock.through));
+}
+
+void Dispatcher::dispatch(const Clock& clock) {
+  std::map<std::string, Tried> current;
+  std::map<std::pair<std::string, bool>, std::vector<Run>> byNode;
+  std::vector<std::pair<Job, Run>> ofServices;
+  for (const DueRun& each : clock.due) {
+    Run run = scheduledRun(each.job, each.time);
+    const Job* job = jobs_.find(each.job);
+    const auto tried = tried_.find(run.id);
+    if (tried != tried_.end()) {
+      const Tried& last = current[run.id] = tried->second;
+      if (last.attempt == Attempt::starting || last.attempt == Attempt::started ||
+          context_.loop.now() < last.at + startAgainAfter)
+        continue;
+    }
+    if (!job || (job->isCommand() && each.node.empty())) continue;
+    current[run.id] = {Attempt::starting, context_.loop.now()};
+    if (job->isCommand()) {
+      const bool isFresh = fresh_.contains(run.id);
+      byNode[{each.node, isFresh}].push_back(std::move(run));
+    } else {
+      ofServices.emplace_back(*job, std::move(run));
+    }
+  }
+  tried_ = std::move(current);
+  fresh_.clear();
+  if (!clock.due.empty()) controller_.wakeAfter(startAgainAfter);
+  for (auto& [key, runs] : byNode)
+    controller_.spawn(startCommands(key.first, std::move(runs), key.second));
+  for (auto& [job, run] : ofServices)
+    controller_.spawn(startService(std::move(job), std::move(run)));
+}
+
+// An unreachable node may have started a run at an earlier request.
+base::Task<> Dispatcher::startCommands(std::string node, std::vector<Run> runs, bool areFresh) {
+  const CommandRuns::Started started = co_await commands_.startOn(std::move(node), runs);
+  const bool isDeclined = started.isKnown || (started.isUnreachable && areFresh);
+  for (const Run& run : runs) {
+    const Attempt otherwise = isDeclined ? Attempt::declined : Attempt::unknown;
+    tried_[run.id] = {started.taken.contains(run.id) ? Attempt::started : otherwise,
+                      context_.loop.now(), started.error};
+  }
+  controller_.wake();
+}
+
+base::Task<> Dispatcher::startService(Job job, Run run) {
+  try {
+    co_await services_.start(std::move(job), run);
+    tried_[run.id] = {Attempt::started, context_.loop.now()};
+  } catch (const std::exception& error) {
+    tried_[run.id] = {Attempt::unknown, context_.loop.now(), error.what()};
+  }
+  controller_.wake();
+}
+
+void Dispatcher::wakeForNext(int64_t after) {
+  int64_t next = after + longestSleep.count();
+  for (const auto& [id, job] : jobs_.all())
+    next = std::min(next, job.asked.schedule.nextAfter(std::max(after, job.since), 0));
+  const base::milliseconds left(next * 1000 - base::unixTime<base::milliseconds>());
+  controller_.wakeAfter(std::clamp<base::milliseconds>(left, base::milliseconds(1), longestSleep));
+}
+
+}  // namespace cron

@@ -1,0 +1,60 @@
+#pragma once
+
+// The runs that this node has carried out, in STATE_DIR/cron.db. The node also publishes the record
+// cron/JOB with its latest runs, so that every node knows how a job is doing.
+
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "cluster/catalog/context.h"
+#include "operations/cron/run.h"
+
+namespace cluster {
+class Database;
+}
+
+namespace cron {
+
+// How many runs of a job a node keeps, apart from the skipped ones, and how many of those.
+inline constexpr int64_t keptRuns = 20;
+
+struct LatestRuns {
+  std::optional<Run> active, last;  // `last` has ended, and was not skipped
+};
+
+class History {
+ public:
+  History(catalog::Context& context, std::string path);
+  ~History();
+
+  // ---- of this node. A full disk loses the history, but keeps no job from running.
+  void save(const std::vector<Run>& runs, std::string_view output = {});
+  std::vector<Run> runsOf(const std::string& job);
+  std::optional<std::string> outputOf(const std::string& job, const std::string& run);
+  bool has(const Run& run);
+  std::vector<Run> activeRuns() const;
+  // Deletes the runs of the jobs that `isGone` names, once the last of them is a week old.
+  void forget(const std::function<bool(const std::string& job)>& isGone);
+
+  // ---- of all nodes
+  LatestRuns latestOf(const std::string& job) const;
+  // Returns the ID of a node that is up and runs the job's command, or an empty string.
+  std::string activeNodeOf(const std::string& job) const;
+
+ private:
+  cluster::Database* database(bool creates);
+  void load();
+  void note(const Run& run);
+  void publish(const std::string& job);
+
+  catalog::Context& context_;
+  const std::string path_;
+  std::unique_ptr<cluster::Database> database_;
+  std::map<std::string, LatestRuns> own_;
+  std::map<std::string, std::map<cluster::NodeId, LatestRuns>> published_;
+};
+
+}  // namespace cron

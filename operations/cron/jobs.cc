@@ -1,0 +1,194 @@
+#include "operations/cron/jobs.h"
+
+#include "base/digest.h"
+#include "cluster/agent/environments.h"
+#include "cluster/catalog/unprotected.h"
+#include "docker/status_text.h"
+#include "workloads/orchestrator/model/container_labels.h"
+#include "workloads/services/spec/scheduled_jobs.h"
+#include "workloads/services/spec/spec_json.h"
+
+namespace cron {
+namespace {
+
+std::string labelOf(const catalog::ContainerFacts& facts, const char* key) {
+  const std::string* value = catalog::findLabel(facts.labels, key);
+  return value ? *value : std::string();
+}
+
+// A container of `docker compose run` has the labels of its service.
+bool mayHaveJobs(const catalog::ContainerFacts& facts) {
+  return std::ranges::any_of(
+             facts.labels,
+             [](const auto& each) { return each.first.starts_with(labels::cronPrefix); }) &&
+         !orchestrator::isTask(facts.labels) &&
+         labelOf(facts, "com.docker.compose.oneoff") != "True";
+}
+
+bool mayMatter(const services::Service& service) {
+  return service.spec.find(".cron") != std::string::npos ||
+         service.spec.find("io.drover.stopped") != std::string::npos;
+}
+
+}  // namespace
+
+Jobs::Jobs(catalog::Context& context, services::ServiceDirectory& services)
+    : context_(context), services_(services) {
+  context.feed.on(catalog::containerKind,
+                  {[this](const auto& record) {
+                     if (!mayHaveJobs(record.value) || record.value.state == "created") return;
+                     if (!containers_.contains(record.name)) {
+                       labels::Labels given = orchestrator::mapped(record.value.labels);
+                       given.erase("swarm.cronjob.enable");
+                       containers_[record.name] = labels::cronJobsOf(given).jobs;
+                     }
+                     changed();
+                   },
+                   [this](const cluster::NodeId&, const std::string& id) {
+                     if (containers_.erase(id) > 0) changed();
+                   }});
+  services.onChange([this](const services::ServiceDirectory::Change& change) {
+    if (change.before && change.before->spec == change.service->spec) return;
+    if ((change.service && mayMatter(*change.service)) ||
+        (change.before && mayMatter(*change.before)))
+      changed();
+  });
+  context.feed.onMembership({[this](const cluster::Endpoint&) { changed(); },
+                             [this] {
+                               containers_.clear();
+                               jobs_.clear();
+                             }});
+}
+
+void Jobs::changed() {
+  isCurrent_ = false;
+  for (const std::function<void()>& listener : listeners_) listener();
+}
+
+void Jobs::add(Job owner, const std::string& identity, const std::vector<labels::CronJob>& asked,
+               const std::map<std::string, Job>& before) {
+  for (const labels::CronJob& each : asked) {
+    Job job = owner;
+    job.id = base::sha256(identity + "\n" + each.name).substr(0, 12);
+    if (!each.name.empty()) job.name += "." + each.name;
+    job.asked = each;
+    const auto known = before.find(job.id);
+    if (known != before.end() && known->second.asked.scheduleText == each.scheduleText &&
+        known->second.asked.schedule.zone.name() == each.schedule.zone.name())
+      job.since = std::min(job.since, known->second.since);
+    jobs_[job.id] = job;
+  }
+}
+
+void Jobs::addServices(const std::map<std::string, Job>& before) {
+  std::set<std::string> stopped;
+  for (const auto& [id, service] : services_.services()) {
+    if (!mayMatter(service)) continue;
+    const services::ServiceSpec spec(service.spec);
+    const rapidjson::Value& own = base::child(spec.json, "Labels");
+    Job owner{.id = "",
+              .name = service.asked.name,
+              .asked = {},
+              .since = docker::parseTime(service.updated) / 1'000'000'000,
+              .service = id,
+              .group = std::string(base::text(own, "com.docker.stack.namespace"))};
+    if (base::member(own, "io.drover.stopped")) stopped.insert(owner.group);
+    // A clone would repeat the jobs of its original.
+    if (service.asked.cloneOf.empty())
+      add(std::move(owner), "service " + service.asked.name, services::cronJobsOf(spec).jobs,
+          before);
+  }
+  for (auto& [id, job] : jobs_) job.isStopped = !job.group.empty() && stopped.contains(job.group);
+}
+
+// The labels of the newest container of a Compose service apply.
+void Jobs::addContainers(const std::map<std::string, Job>& before) {
+  std::map<std::string, std::pair<Job, const catalog::ContainerIndex::Entry*>> owners;
+  for (const auto& [id, asked] : containers_) {
+    const catalog::ContainerIndex::Entry* entry = context_.index.find(id).entry;
+    if (!entry || entry->second.names.empty() ||
+        !labelOf(entry->second, "io.drover.clone-of").empty())
+      continue;
+    const catalog::ContainerFacts& facts = entry->second;
+    const std::string project = labelOf(facts, "com.docker.compose.project");
+    const std::string service = labelOf(facts, "com.docker.compose.service");
+    const bool isOfProject = !project.empty() && !service.empty();
+    auto& [owner, newest] = owners[isOfProject ? ("project " + project).append(" ").append(service)
+                                               : "container " + facts.names.front()];
+    owner.name = isOfProject ? (project + "_").append(service) : facts.names.front();
+    owner.group = project;
+    owner.containers.push_back(id);
+    if (!newest || facts.created > newest->second.created) newest = entry;
+    owner.since = newest->second.created;
+  }
+  for (const auto& [identity, each] : owners)
+    add(each.first, identity, containers_.at(each.second->first), before);
+}
+
+const std::map<std::string, Job>& Jobs::all() {
+  if (std::exchange(isCurrent_, true)) return jobs_;
+  const std::map<std::string, Job> before = std::exchange(jobs_, {});
+  addServices(before);
+  addContainers(before);
+  return jobs_;
+}
+
+const Job* Jobs::find(const std::string& id) {
+  const auto found = all().find(id);
+  return found == jobs_.end() ? nullptr : &found->second;
+}
+
+const Job& Jobs::get(const std::string& reference) {
+  const Job* found = find(reference);
+  if (found) return *found;
+  for (const auto& [id, job] : jobs_) {
+    if (job.name != reference) continue;
+    if (found)
+      throw base::ApiError(409, ("several jobs are named " + reference)
+                                    .append("; use the ID " + found->id)
+                                    .append(" or " + id));
+    found = &job;
+  }
+  if (!found)
+    throw base::ApiError(404, "no such job: " + reference + "; see \"docker drover cron ls\"");
+  return *found;
+}
+
+std::vector<const catalog::ContainerIndex::Entry*> Jobs::containersOf(const Job& job) const {
+  std::vector<std::string> ids = job.containers;
+  for (const auto& [id, task] : services_.tasksOf(job.service)) {
+    if (task.state == services::State::running && isWanted(task)) ids.push_back(task.container);
+  }
+  std::vector<const catalog::ContainerIndex::Entry*> running;
+  for (const std::string& id : ids) {
+    const catalog::ContainerIndex::Entry* entry = context_.index.find(id).entry;
+    const std::optional<cluster::Node> node =
+        entry ? context_.locator.node(entry->second.owner) : std::nullopt;
+    if (node && node->up && entry->second.state == "running" &&
+        entry->second.health != catalog::stoppingHealth)
+      running.push_back(entry);
+  }
+  std::ranges::stable_sort(running, std::greater(), [](const auto* each) {
+    const std::string& health = each->second.health;
+    return std::pair(health.empty() || health == "healthy", each->second.created);
+  });
+  return running;
+}
+
+std::vector<allowlist::Reference> Jobs::ownersOf(const Job& job) const {
+  using Kind = allowlist::Reference::Kind;
+  std::vector<allowlist::Reference> owners;
+  if (!job.service.empty()) owners.push_back({Kind::service, job.service, ""});
+  for (const std::string& each : job.containers) owners.push_back({Kind::container, each, ""});
+  return owners;
+}
+
+base::Task<std::string> Jobs::memberEnvironmentOf(std::string id) {
+  const Job* job = find(id);
+  if (!job || !context_.restrictions.hasNonAdmins) co_return std::string();
+  base::Task<> check = catalog::requireUnprotected(context_.restrictions, ownersOf(*job));
+  const base::Status unprotected = co_await base::statusOf(std::move(check));
+  co_return unprotected.ok() ? cluster::ownEnvironmentName(context_.agent) : std::string();
+}
+
+}  // namespace cron

@@ -1,0 +1,197 @@
+#include "operations/cron/service_runs.h"
+
+#include "base/duration.h"
+#include "base/rfc3339.h"
+#include "base/scope_guard.h"
+#include "base/wall_clock.h"
+#include "docker/output_frames.h"
+#include "workloads/services/plan/places.h"
+
+namespace cron {
+namespace {
+
+constexpr base::milliseconds taskPoll(250);
+constexpr size_t maxOutputTasks = 10;
+
+struct TaskOutcome {
+  bool hasEnded = false;
+  const services::Task* failed = nullptr;
+};
+
+// A run ends when every slot has a task that has completed, or one that failed for the last time.
+TaskOutcome outcomeOf(const services::Service& service,
+                      const std::vector<const services::Task*>& tasks) {
+  TaskOutcome outcome;
+  const services::Places places = services::placesOf(service, tasks);
+  uint64_t ended = 0;
+  for (const auto& [key, place] : places) {
+    const services::Task& last = *place.tasks.front();
+    if (std::ranges::count(place.tasks, services::State::complete, &services::Task::state) > 0) {
+      ended++;
+    } else if (isWanted(last) && isOver(last.state) &&
+               !restartOf(service.asked.restart, place, true)) {
+      ended++;
+      outcome.failed = &last;
+    } else if (isGlobal(service.asked.mode) && !isWanted(last)) {
+      ended++;  // its node is lost
+      outcome.failed = &last;
+    }
+  }
+  outcome.hasEnded = ended >= (isGlobal(service.asked.mode) ? std::max<size_t>(places.size(), 1)
+                                                            : service.asked.replicas);
+  return outcome;
+}
+
+}  // namespace
+
+ServiceRuns::ServiceRuns(catalog::Context& context, services::ServiceDirectory& services,
+                         Jobs& jobs, History& history)
+    : context_(context),
+      services_(services),
+      jobs_(jobs),
+      history_(history),
+      controller_(context,
+                  {.name = "cron-services",
+                   .runsOn = catalog::RunsOn::serviceLeader,
+                   .resync = std::chrono::minutes(10)},
+                  [this] { reconcile(); }) {
+  services.onChange([this](const services::ServiceDirectory::Change& change) {
+    if (change.service && change.service->run.isActive) controller_.wakeAfter(taskPoll);
+  });
+}
+
+std::vector<const services::Task*> ServiceRuns::currentTasks(
+    const services::Service& service) const {
+  std::vector<const services::Task*> tasks;
+  for (const auto& [id, task] : services_.tasksOf(service.id)) {
+    if (task.iteration == service.iteration) tasks.push_back(&task);
+  }
+  std::ranges::sort(tasks, {}, &services::Task::created);
+  return tasks;
+}
+
+Run ServiceRuns::placed(Run run, const services::Task* task) const {
+  const auto* entry =
+      task && !task->container.empty() ? context_.index.find(task->container).entry : nullptr;
+  if (!entry || entry->second.names.empty()) return run;
+  run.container = entry->second.names.front();
+  if (const std::optional<cluster::Node> node = context_.locator.node(entry->second.owner))
+    run.node = node->name;
+  return run;
+}
+
+std::optional<Run> ServiceRuns::activeRunOf(const Job& job) const {
+  const services::Service* service =
+      job.isCommand() ? nullptr : services_.service(job.service).object;
+  if (!service || !service->run.isActive) return std::nullopt;
+  Run run{service->run.id, job.id, service->run.scheduledAt * 1000, service->run.startedAt * 1000};
+  const std::vector<const services::Task*> tasks = currentTasks(*service);
+  if (tasks.empty()) return run;
+  run.error = tasks.back()->error;
+  return placed(std::move(run), tasks.back());
+}
+
+base::Task<Run> ServiceRuns::start(Job job, Run run) {
+  const std::optional<Run> earlier = activeRunOf(job);
+  if (earlier && earlier->id != run.id && job.asked.replaces)
+    co_await finish(job.service,
+                    endedRun(*earlier, state::replaced, "the next run has replaced it"));
+  run.startedAt = base::unixTime<base::milliseconds>();
+  std::string active;
+  const auto begin = [&](std::optional<services::Service>& service) {
+    if (!service || !service->asked.isScheduled || service->run.id == run.id) return false;
+    // A leader that has just returned can find a run in its clock that was started long ago.
+    if (const int64_t last = service->run.scheduledAt;
+        run.scheduledAt != 0 && run.scheduledAt / 1000 <= last && last <= base::unixTime())
+      return false;
+    active = service->run.isActive ? service->run.id : "";
+    if (!active.empty()) return false;
+    service->run = {run.id, run.scheduledAt / 1000, run.startedAt / 1000, true};
+    service->iteration++;
+    service->isCompleted = false;
+    service->executed = base::rfc3339Now();
+    return true;
+  };
+  const catalog::Wait wait = run.scheduledAt == 0 ? catalog::Wait::allNodes : catalog::Wait::quorum;
+  co_await context_.store.update(services::serviceKind, job.service, begin, wait, job.name);
+  if (active.empty()) co_return run;
+  run = endedRun(run, state::skipped, "run " + active + " was still active");
+  history_.save({run});
+  co_return run;
+}
+
+void ServiceRuns::reconcile() {
+  for (const auto& [id, job] : jobs_.all()) {
+    std::optional<Run> run = activeRunOf(job);
+    if (!run) continue;
+    controller_.wakeAfter(taskPoll);
+    if (finishing_.contains(run->id) || !context_.leadership.hasQuorum()) continue;
+    const services::Service& service = *services_.service(job.service).object;
+    const TaskOutcome outcome = outcomeOf(service, currentTasks(service));
+    if (outcome.hasEnded && outcome.failed) {
+      run = placed(endedRun(*run, state::failed, outcome.failed->error), outcome.failed);
+      if (outcome.failed->exitCode != 0) run->exitCode = outcome.failed->exitCode;
+    } else if (outcome.hasEnded) {
+      run = endedRun(*run, state::succeeded);
+      run->exitCode = 0;
+    } else if (base::unixTime<base::milliseconds>() >
+               run->startedAt + 1000 + job.asked.timeout.count()) {
+      run = endedRun(*run, state::timedOut,
+                     "it did not finish within " + base::shortDuration(job.asked.timeout) +
+                         (run->error.empty() ? "" : ": " + run->error));
+    } else {
+      continue;
+    }
+    controller_.spawn(finish(job.service, std::move(*run)));
+  }
+}
+
+base::Task<std::string> ServiceRuns::outputOf(std::string id) {
+  std::vector<std::string> containers;
+  if (const services::Service* service = services_.service(id).object) {
+    for (const services::Task* task : currentTasks(*service)) {
+      if (!task->container.empty()) containers.push_back(task->container);
+    }
+  }
+  if (containers.size() > maxOutputTasks)
+    containers.erase(containers.begin(), containers.end() - maxOutputTasks);
+  std::string output;
+  for (const std::string& container : containers) {
+    const auto* entry = context_.index.find(container).entry;
+    const std::optional<cluster::Node> node =
+        entry ? context_.locator.node(entry->second.owner) : std::nullopt;
+    catalog::NodeReply reply;
+    if (node && node->up)
+      reply = co_await context_.nodeClient.get(
+          *node, "/containers/" + container + "/logs?stdout=1&stderr=1&tail=200");
+    if (!reply.done) {
+      appendOutput(output,
+                   "(the log of container " + container.substr(0, 12) + " cannot be read)\n");
+      continue;
+    }
+    docker::OutputFrames frames(
+        [&output](bool, std::string_view bytes) { appendOutput(output, bytes); });
+    frames.push(reply.body);
+    frames.end();
+  }
+  co_return output;
+}
+
+// The service stops the tasks that are left.
+base::Task<> ServiceRuns::finish(std::string service, Run run) {
+  finishing_.insert(run.id);
+  const base::ScopeGuard done([this, id = run.id] { finishing_.erase(id); });
+  co_await context_.loop.nextTurn();
+  run.environment = co_await jobs_.memberEnvironmentOf(run.job);
+  const std::string output = co_await outputOf(service);
+  history_.save({run}, output);
+  const auto end = [&](std::optional<services::Service>& now) {
+    return now && now->run.id == run.id && std::exchange(now->run.isActive, false);
+  };
+  co_await context_.store.update(services::serviceKind, service, end, catalog::Wait::quorum);
+  if (run.hasFailed())
+    context_.log.warn("scheduled job failed",
+                      {{"job", run.job}, {"service", service}, {"reason", run.error}});
+}
+
+}  // namespace cron

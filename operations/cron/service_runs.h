@@ -1,0 +1,40 @@
+#pragma once
+
+// The runs of job services. A service's object has its active run, so any node can start one, and
+// whichever node leads the services ends it.
+
+#include <optional>
+#include <set>
+#include <string>
+
+#include "operations/cron/history.h"
+#include "operations/cron/jobs.h"
+
+namespace cron {
+
+class ServiceRuns {
+ public:
+  ServiceRuns(catalog::Context& context, services::ServiceDirectory& services, Jobs& jobs,
+              History& history);
+
+  // Does nothing if the run has been started before. Returns it as started, or as skipped.
+  base::Task<Run> start(Job job, Run run);
+  std::optional<Run> activeRunOf(const Job& job) const;
+  // Returns the end of the logs of the service's current tasks.
+  base::Task<std::string> outputOf(std::string service);
+
+ private:
+  void reconcile();
+  base::Task<> finish(std::string service, Run run);
+  std::vector<const services::Task*> currentTasks(const services::Service& service) const;
+  Run placed(Run run, const services::Task* task) const;
+
+  catalog::Context& context_;
+  const services::ServiceDirectory& services_;
+  Jobs& jobs_;
+  History& history_;
+  std::set<std::string> finishing_;  // IDs of runs
+  catalog::Controller controller_;
+};
+
+}  // namespace cron

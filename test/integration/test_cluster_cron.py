@@ -1,0 +1,192 @@
+"""Scheduled jobs: commands in containers and job services, their history, and what happens when nodes fail."""
+
+import json
+import time
+
+import pytest
+
+from harness import access, plugin, stacks
+from harness.compose import Project
+from harness.storage import eventually, labels
+
+pytestmark = [pytest.mark.slow, pytest.mark.current_docker]
+
+SERVICE = ("service", "create", "--init", "--no-resolve-image", "--quiet")
+OFTEN = "*/2 * * * * *"
+
+
+def history(site, job):
+    found = site.via.api.get(f"/drover/cron/{job}/runs")
+    return found.json()["Runs"][::-1] if found.status == 200 else []
+
+
+def await_runs(site, job, state, count=1):
+    """Returns the job's runs with this state, the oldest first, once there are so many."""
+    def found():
+        runs = [each for each in history(site, job) if each["State"] == state]
+        return len(runs) >= count and runs
+
+    return eventually(found, lambda: f"{count} runs {state}: {history(site, job)}")
+
+
+def container(site, job, *options):
+    """Runs a container with these options of io.drover.cron, and returns its name, which is also the job's."""
+    name = site.name("app")
+    site.docker("run", "-d", "--init", f"--name={name}", *labels({f"cron.{key}": job[key] for key in job}), *options,
+                "busybox", "sleep", "1d")  # fmt: skip
+    eventually(lambda: name in site.drover("cron", "ls", "--quiet"), "the job is listed")
+    return name
+
+
+def test_a_command_runs_once_for_each_time_in_one_replica(site):
+    job = {"cron.schedule": OFTEN, "cron.command": "echo $DROVER_CRON_RUN | tee -a /runs; echo warning >&2"}
+    site.docker(*SERVICE, "--detach", "--name=web", "--replicas=3", *labels(job), "busybox", "sleep", "1d")
+    runs = await_runs(site, "web", "succeeded", 3)
+    tasks = site.docker("ps", "--quiet").split()
+    ran = [line for each in tasks for line in site.via.cli("exec", each, "cat", "/runs").stdout.decode().split()]
+    assert len(ran) == len(set(ran)) and {each["ID"] for each in runs} <= set(ran)
+    assert sorted(site.drover("cron", "logs", "web", runs[0]["ID"]).split()) == sorted([runs[0]["ID"], "warning"])
+
+
+def test_a_failure_is_recorded_and_raises_an_alert_until_a_run_succeeds(site):
+    name = container(site, {"schedule": "30 2 29 2 *", "timezone": "Europe/Berlin", "command": "cat /file"})
+    (listed,) = plugin.rows(site.via, "cron", "ls")
+    assert listed["NextRunAt"].endswith("-02-29T01:30:00Z") and listed.get("LastRun") is None
+    output, error = plugin.run(site.via, "cron", "run", name, status=1)
+    assert "No such file" in output and "exited with status 1" in error
+    eventually(lambda: ("cron-failed", name) in site.alerts(), "the alert")
+    site.docker("exec", name, "sh", "-c", "echo done >/file")
+    assert site.drover("cron", "run", name) == "done"
+    eventually(lambda: ("cron-failed", name) not in site.alerts(), "the end of the alert")
+    assert [(each["State"], each["ExitCode"]) for each in history(site, name)] == [("failed", 1), ("succeeded", 0)]
+
+
+def test_an_overlap_is_skipped_and_a_timeout_stops_the_command(site):
+    name = container(site, {"schedule": OFTEN, "timeout": "5s", "command": "echo $DROVER_CRON_RUN; sleep 1d | cat"})
+    first = await_runs(site, name, "timed-out")[0]
+    assert await_runs(site, name, "skipped") and "could not be stopped" not in first["Error"]
+    assert site.drover("cron", "logs", name, first["ID"]).split()[0] == first["ID"]
+    assert first["ID"] not in site.docker("exec", name, "sh", "-c", "cat /proc/[0-9]*/environ 2>/dev/null; true")
+
+
+def test_a_run_can_replace_the_one_before_it(site):
+    name = container(site, {"schedule": "*/4 * * * * *", "overlap": "replace", "command": '["sleep", "999"]'})
+    await_runs(site, name, "replaced", 2)
+    assert site.docker("top", name).count("sleep 999") <= 1
+
+
+def test_a_job_service_runs_on_request_and_not_when_it_is_deployed(site):
+    site.docker(*SERVICE, "--name=report", "--mode=replicated-job", *labels({"cron.schedule": "0 0 29 2 *"}),
+                "--env=STATUS=0", "busybox", "sh", "-c", "echo report; exit $STATUS", timeout=120)  # fmt: skip
+    assert site.docker("ps", "--all", "--quiet") == "" and history(site, "report") == []
+    assert site.drover("cron", "run", "report") == "report"
+    site.docker("service", "update", "--quiet", "--env-add=STATUS=7", "report", timeout=120)
+    assert len(history(site, "report")) == 1
+    assert plugin.run(site.via, "cron", "run", "report", status=1)[0] == "report\n"
+    assert [(each["State"], each["ExitCode"]) for each in history(site, "report")] == [("succeeded", 0), ("failed", 7)]
+
+
+def test_an_update_leaves_an_active_run_alone_and_a_timeout_ends_it(site):
+    job = {"cron.schedule": "off", "cron.timeout": "10s"}
+    site.docker(*SERVICE, "--name=slow", "--mode=replicated-job", *labels(job), "busybox", "sleep", "1d", timeout=120)
+    site.drover("cron", "run", "--detach", "slow")
+    task = eventually(lambda: site.docker("ps", "--quiet"), "its task")
+    assert "still active" in plugin.error(site.via, "cron", "run", "slow")
+    site.docker("service", "update", "--detach", "--env-add=A=1", "slow")
+    await_runs(site, "slow", "timed-out")
+    eventually(lambda: site.docker("ps", "--quiet") == "", "the task is stopped")
+    assert site.docker("ps", "--all", "--quiet") == task
+
+
+def test_the_labels_of_swarm_cronjob_work_in_a_stack(site, tmp_path):
+    site.form(stacks.compose_option())
+    site.broken = True
+    given = {"swarm.cronjob.enable": "true", "swarm.cronjob.schedule": "*/3 * * * * *"}
+    services = {"date": {"image": "busybox", "command": "echo tick",
+                         "deploy": {"replicas": 0, "labels": given, "restart_policy": {"condition": "none"}}}}  # fmt: skip
+    stacks.write(tmp_path, {"compose.yml": json.dumps({"services": services})})
+    stacks.deploy(site.via, "tools", "-c", tmp_path / "compose.yml")
+    runs = await_runs(site, "tools_date", "succeeded", 2)
+    assert site.drover("cron", "logs", "tools_date", runs[0]["ID"]) == "tick"
+    assert "No changes" in stacks.deploy(site.via, "tools", "-c", tmp_path / "compose.yml")[0]
+    site.drover("stack", "stop", "tools")
+    assert plugin.rows(site.via, "cron", "ls")[0]["NextRunAt"] == ""
+
+
+def test_a_compose_service_keeps_its_jobs_when_it_is_recreated(site, compose_v2, tmp_path):
+    def up(word):
+        jobs = {f"io.drover.cron.{name}.{key}": value for name in ("a", "b")
+                for key, value in (("schedule", "0 0 29 2 *"), ("command", f"echo {name} {word}"))}  # fmt: skip
+        service = {"image": "busybox", "init": True, "command": "sleep 1d", "labels": jobs}
+        (tmp_path / "compose.yml").write_text(json.dumps({"services": {"web": service}}))
+        assert Project(compose_v2, site.via.api, "shop", tmp_path / "compose.yml").compose("up", "-d").returncode == 0
+
+    up("one")
+    assert site.drover("cron", "run", "shop_web.b") == "b one"
+    up("two")
+    assert site.drover("cron", "run", "shop_web.b") == "b two"
+    assert len(history(site, "shop_web.b")) == 2 and history(site, "shop_web.a") == []
+
+
+@pytest.mark.parametrize("job, error", [
+    ({"schedule": "61 * * * *", "command": "true"}, "not a valid minute"),
+    ({"schedule": "@daily", "timezone": "Europe/Berln", "command": "true"}, "is not a time zone"),
+    ({"shedule": "@daily", "command": "true"}, "did you mean io.drover.cron.schedule"),
+    ({"schedule": "@daily"}, "io.drover.cron.command"),
+])  # fmt: skip
+def test_bad_labels_are_rejected(site, job, error):
+    given = labels({f"cron.{key}": value for key, value in job.items()})
+    for command in (("create",), (*SERVICE, "--detach")):
+        assert error in site.via.cli(*command, *given, "busybox", "true").stderr.decode()
+
+
+def test_a_missed_run_is_made_up_within_its_window(site):
+    soon = time.gmtime(time.time() + 12)
+    schedule = f"{soon.tm_sec} {soon.tm_min} {soon.tm_hour} * * *"
+    names = [container(site, {"schedule": schedule, "command": "true", "catch-up": each}) for each in ("1h", "off")]
+    site.docker("stop", *names)
+    assert "no container was running" in await_runs(site, names[1], "missed")[0]["Error"]
+    site.docker("start", *names)
+    await_runs(site, names[0], "succeeded")
+    assert [len(history(site, each)) for each in names] == [1, 1]
+
+
+def test_no_time_runs_twice_while_each_node_in_turn_is_killed(site):
+    job = {"schedule": "* * * * * *", "command": "echo $DROVER_CRON_RUN >>/runs"}
+    name = container(site, job, f"--label=io.drover.node={site.nodes[-1].name}")
+    for node in site.nodes:
+        site.kill(node)
+        site.await_down(node)
+        node.start()
+        site.await_ready(node)
+        last = await_runs(site, name, "succeeded")[-1]["ID"]
+        eventually(lambda: await_runs(site, name, "succeeded")[-1]["ID"] != last, "a later run")
+    ran = site.docker("exec", name, "cat", "/runs").split()
+    assert len(ran) == len(set(ran))
+
+
+def test_a_command_survives_a_restart_of_droverd(site):
+    node = site.nodes[-1]
+    job = {"schedule": "off", "command": "echo >>/starts; until [ -e /go ]; do sleep 0.1; done; exit 5"}
+    name = container(site, job, f"--label=io.drover.node={node.name}")
+    site.drover("cron", "run", "--detach", name)
+    eventually(lambda: site.via.cli("exec", name, "ls", "/starts").returncode == 0, "the command runs")
+    site.kill(node)
+    node.start()
+    site.await_ready(node)
+    site.docker("exec", name, "touch", "/go")
+    assert await_runs(site, name, "failed")[0]["ExitCode"] == 5
+    assert site.docker("exec", name, "wc", "-l", "/starts").split()[0] == "1"
+
+
+def test_members_cannot_use_the_job_of_a_protected_container(site):
+    site.form(*access.ACCESS_ARGS)
+    site.broken = True
+    job = {"schedule": "off", "command": "echo secret"}
+    own, protected = container(site, job), container(site, job, "--volume=/etc:/host:ro")
+    member = plugin.with_plugin(access.account(site.via, "ci", "member"))
+    site.drover("cron", "run", protected)
+    assert member.docker("drover", "cron", "run", own) == "secret"
+    assert "secret" not in member.docker("drover", "cron", "ls", "--format=json")
+    for command in ("run", "logs"):
+        assert "is protected" in member.cli("drover", "cron", command, protected).stderr.decode()
