@@ -4,6 +4,7 @@ import type { Snapshot, VolumeStatus } from "../api/drover";
 import { Lines } from "../components/values";
 import { docker, option } from "../model/commands";
 import { labelChanges, labelLines, lines, parseLabels } from "../model/input";
+import { keyOf } from "../model/volumes";
 import { action, forEach, type Action, type Context } from "./action";
 
 async function job(volume: string, verb: string, body: object, { progress }: Context) {
@@ -72,48 +73,55 @@ export function takeSnapshot(volume: string, status: VolumeStatus | undefined): 
     },
     command: ({ name, backup }) =>
       docker("drover volume snapshot", option("--name", name), backup && "--backup", volume),
-    run: ({ name, backup }, context) => job(volume, "snapshots", { Name: name, Backup: !!backup }, context),
+    run: ({ name, backup }, context) =>
+      job(keyOf(volume, status), "snapshots", { Name: name, Backup: !!backup }, context),
   });
 }
 
 export function snapshotActions(
   volume: string,
   { ID, Nodes }: Snapshot,
-  group: string[] = [],
+  status: VolumeStatus,
 ): (Action | false)[] {
+  const key = keyOf(volume, status);
+  const isDump = status.Kind === "dump";
+  const file = `${volume.replace(/.*\//, "")}${isDump ? "" : ".tar"}`;
+  const group = status.Group;
   const reference = `${volume}@${ID}`;
   const together = group.length > 1 ? ` This applies to its whole group: ${group.join(", ")}.` : "";
   return [
-    action({
-      label: "Restore",
-      permission: "deploy",
-      title: `Restore ${reference}`,
-      description: `The volume's containers stop, its current data is saved as a snapshot, the files are replaced, and the containers start again.${together}`,
-      confirmation: volume,
-      needsQuorum: true,
-      command: () => docker("drover volume restore", reference),
-      run: (_, context) => job(volume, "restore", { Snapshot: ID }, context),
-    }),
-    action({
-      label: "Restore to a new volume",
-      permission: "deploy",
-      title: `Restore ${reference} to a new volume`,
-      needsQuorum: true,
-      fields: { name: { label: "Name of the new volume", isRequired: true } },
-      command: ({ name }) => docker("drover volume restore", option("--to", name), reference),
-      run: ({ name }, context) => job(volume, "restore", { Snapshot: ID, To: name }, context),
-    }),
+    !isDump &&
+      action({
+        label: "Restore",
+        permission: "deploy",
+        title: `Restore ${reference}`,
+        description: `The volume's containers stop, its current data is saved as a snapshot, the files are replaced, and the containers start again.${together}`,
+        confirmation: volume,
+        needsQuorum: true,
+        command: () => docker("drover volume restore", reference),
+        run: (_, context) => job(key, "restore", { Snapshot: ID }, context),
+      }),
+    !isDump &&
+      action({
+        label: "Restore to a new volume",
+        permission: "deploy",
+        title: `Restore ${reference} to a new volume`,
+        needsQuorum: true,
+        fields: { name: { label: "Name of the new volume", isRequired: true } },
+        command: ({ name }) => docker("drover volume restore", option("--to", name), reference),
+        run: ({ name }, context) => job(key, "restore", { Snapshot: ID, To: name }, context),
+      }),
     action({
       label: "Download",
       permission: "deploy",
       title: `Download ${reference}`,
       description:
         "The browser holds the whole archive until it is saved. Use the command for a large volume.",
-      command: () => `${docker("drover volume export", reference)} > ${volume}.tar`,
+      command: () => `${docker("drover volume export", reference)} > ${file}`,
       async run() {
         saveFile(
-          `${volume}.tar`,
-          await (await send("GET", path`/drover/volumes/${volume}/snapshots/${ID}/archive`)).blob(),
+          file,
+          await (await send("GET", path`/drover/volumes/${key}/snapshots/${ID}/archive`)).blob(),
         );
         return undefined;
       },
@@ -127,7 +135,7 @@ export function snapshotActions(
         confirmation: volume,
         isDangerous: true,
         command: () => docker("drover volume forget", reference),
-        run: () => remove(path`/drover/volumes/${volume}/snapshots/${ID}`),
+        run: () => remove(path`/drover/volumes/${key}/snapshots/${ID}`),
       }),
   ];
 }
@@ -157,7 +165,7 @@ export function editPolicy(volume: string, status: VolumeStatus | undefined): Ac
         volume,
       ),
     async run({ labels }) {
-      await post(path`/drover/volumes/${volume}/update`, {
+      await post(path`/drover/volumes/${keyOf(volume, status)}/update`, {
         body: { Add: changes(labels).added, Remove: changes(labels).removed },
       });
       return undefined;
@@ -179,14 +187,14 @@ export function moveVolume(volume: string, nodes: string[]): Action {
   });
 }
 
-export function verifyVolume(volume: string): Action {
+export function verifyVolume(volume: string, status: VolumeStatus): Action {
   return action({
     label: "Verify",
     permission: "deploy",
     title: `Verify ${volume}`,
     description: "The replicas are compared with the volume, and the snapshots are read.",
     command: () => docker("drover volume verify", volume),
-    run: (_, context) => job(volume, "verify", {}, context),
+    run: (_, context) => job(keyOf(volume, status), "verify", {}, context),
   });
 }
 

@@ -124,6 +124,11 @@ export function useVolumeStatuses(): UseQueryResult<VolumeStatus[]> {
   return useClusterRead("volume", "/drover/volumes", { every: 10 });
 }
 
+/** The volume statuses, and the writable data of running containers that has no policy. */
+export function useDataInventory(): UseQueryResult<VolumeStatus[]> {
+  return useClusterRead("volume", "/drover/volumes", { every: 10, query: { all: 1 } });
+}
+
 export function useRoutes(): UseQueryResult<Balancer> {
   return useClusterRead("service", "/drover/balance", { every: 10 });
 }

@@ -8,11 +8,13 @@ import { count, shortName } from "../model/format";
 import { indentedJson, type LogLine } from "../model/logs";
 import { Check, Choice } from "./buttons";
 import { Empty, Failure, Partial, Skeleton } from "./states";
+import { useDebounced } from "./useDebounced";
 import { maxLines, useLogs, type LogSource } from "./useLogs";
 import "../styles/logs.css";
 
 const ranges: Record<string, number> = { Recent: 0, "15m": 900, "1h": 3600, "24h": 86_400 };
 const maxShownLength = 4000;
+const searchDelay = 400;
 const timeFormat = new Intl.DateTimeFormat([], { timeStyle: "medium", hourCycle: "h23" });
 
 function sourceColor(source: string): number {
@@ -91,9 +93,11 @@ export default function LogView({ name, source, showsSource = true }: LogViewPro
   // The lines stand still while the user reads earlier ones.
   const [held, setHeld] = useState<LogLine[]>();
   const [scroller, setScroller] = useState<HTMLDivElement | null>(null);
-  const logs = useLogs(source, ranges[range] ?? 0, attempt);
-  const all = held ?? logs.lines;
+  const [previous, setPrevious] = useParameter("previous");
   const wanted = useDeferredValue(search.toLowerCase());
+  const searched = useDebounced(wanted, searchDelay);
+  const logs = useLogs(source, ranges[range] ?? 0, attempt, previous ? searched : undefined);
+  const all = held ?? logs.lines;
   const lines = useMemo(
     () => (wanted ? all.filter((line) => line.text.toLowerCase().includes(wanted)) : all),
     [all, wanted],
@@ -141,6 +145,16 @@ export default function LogView({ name, source, showsSource = true }: LogViewPro
             setRange(value);
           }}
         />
+        {typeof source !== "string" && (
+          <Check
+            label="Previous"
+            isOn={!!previous}
+            onChange={(isOn) => {
+              setHeld(undefined);
+              setPrevious(isOn ? "1" : "");
+            }}
+          />
+        )}
         <Check label="Wrap" isOn={wraps} onChange={setWraps} />
         <span className="spacer" />
         <span className="muted">

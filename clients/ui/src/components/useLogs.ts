@@ -2,7 +2,7 @@ import { useEffect, useState } from "react";
 import { path } from "../api/client";
 import { lastEvent } from "../api/live";
 import { openStream } from "../api/stream";
-import { LogDecoder, type LogLine } from "../model/logs";
+import { literalPattern, LogDecoder, type LogLine } from "../model/logs";
 
 export const maxLines = 50_000;
 const renderEvery = 100;
@@ -17,8 +17,11 @@ export interface Logs {
   unreachable?: string[];
 }
 
-/** Follows logs, and keeps the newest lines. `since` is in seconds before now; with 0, only the tails are read. */
-export function useLogs(source: LogSource, since: number, attempt: number): Logs {
+/**
+ * Follows logs, and keeps the newest lines. `since` is in seconds before now; with 0, only the tails are read.
+ * With `previous`, it reads the lines of stopped and removed containers that contain this text.
+ */
+export function useLogs(source: LogSource, since: number, attempt: number, previous?: string): Logs {
   const [logs, setLogs] = useState<Logs>({ lines: [], state: "opening" });
   const key = JSON.stringify(source);
   useEffect(() => {
@@ -33,7 +36,8 @@ export function useLogs(source: LogSource, since: number, attempt: number): Logs
       if (added.length > 0) setLogs((old) => ({ ...old, lines: old.lines.concat(added).slice(-maxLines) }));
     }, renderEvery);
     const range = since ? { since: Math.round(Date.now() / 1000 - since), tail: maxLines } : { tail: 500 };
-    const query = { follow: 1, timestamps: 1, stdout: 1, stderr: 1, ...range, ...(isMerged && { filters }) };
+    const mode = previous === undefined ? { follow: 1 } : { previous: 1, grep: literalPattern(previous) };
+    const query = { ...mode, timestamps: 1, stdout: 1, stderr: 1, ...range, ...(isMerged && { filters }) };
     const stream = openStream(isMerged ? "/drover/logs" : path`/containers/${filters}/logs`, query, {
       onOpen: (unreachable) => setLogs((old) => ({ ...old, state: "following", unreachable })),
       onData(bytes) {
@@ -41,10 +45,19 @@ export function useLogs(source: LogSource, since: number, attempt: number): Logs
         // Timers of hidden tabs hardly run.
         if (fresh.length > 2 * maxLines) fresh = fresh.slice(-maxLines);
       },
-      onEnd: (error) => setLogs((old) => ({ ...old, state: "ended", error })),
+      onEnd(error) {
+        const added = fresh;
+        fresh = [];
+        setLogs((old) => ({
+          ...old,
+          lines: old.lines.concat(added).slice(-maxLines),
+          state: "ended",
+          error,
+        }));
+      },
     });
     const unsubscribe = lastEvent.subscribe(() => {
-      const event = lastEvent.get();
+      const event = previous === undefined && lastEvent.get();
       const mark = event && decoder.markOf(event);
       if (mark) fresh.push(mark);
     });
@@ -53,6 +66,6 @@ export function useLogs(source: LogSource, since: number, attempt: number): Logs
       clearInterval(timer);
       stream.close();
     };
-  }, [key, since, attempt]);
+  }, [key, since, attempt, previous]);
   return logs;
 }

@@ -65,3 +65,8 @@ export function indentedJson(text: string): string | undefined {
     return undefined;
   }
 }
+
+/** Returns a regular expression for the server that matches this text, in upper or lower case. */
+export function literalPattern(text: string): string {
+  return text && `(?i)${text.replace(/[\\^$.*+?()[\]{}|]/g, "\\$&")}`;
+}

@@ -1,5 +1,6 @@
 import { execFileSync } from "node:child_process";
 import { describe, expect, test } from "vitest";
+import type { VolumeStatus } from "../api/drover";
 import type { ClusterNode, Container } from "../api/types";
 import { docker, option, splitWords } from "./commands";
 import { parseListing } from "./files";
@@ -10,7 +11,7 @@ import { latestProbes } from "./health";
 import { createRequest, labelChanges, parseLabels, parsePorts } from "./input";
 import { LogDecoder } from "./logs";
 import { containerState, spareNodes } from "./states";
-import { isPrunable, volumeRows } from "./volumes";
+import { isPrunable, rowState, volumeRows } from "./volumes";
 
 const encode = (text: string) => new TextEncoder().encode(text);
 
@@ -176,6 +177,22 @@ describe("states", () => {
         .filter(isPrunable)
         .map((row) => row.id),
     ).toEqual(["b/twice", "free"]);
+  });
+
+  test("a directory is listed with its users, and is never pruned", () => {
+    const directory = {
+      Name: "a:/srv/data",
+      Home: "a",
+      Kind: "directory",
+      State: "unprotected",
+      Containers: ["web"],
+    } as VolumeStatus;
+    const user = { Names: ["/a/web"] } as Container;
+    const rows = volumeRows([], [directory], [user]);
+    expect(rows.map((row) => [row.name, rowState(row).text, row.users])).toEqual([
+      ["a:/srv/data", "Unprotected", [user]],
+    ]);
+    expect(volumeRows([], [directory], []).filter(isPrunable)).toEqual([]);
   });
 });
 

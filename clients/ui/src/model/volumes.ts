@@ -9,15 +9,29 @@ export interface VolumeRow {
   volume?: Volume;
   name: string;
   node?: string;
+  /** Only data with a storage policy has one. */
   status?: VolumeStatus;
+  /** Set if a running container writes to it and it has no policy. */
+  unprotected?: VolumeStatus;
   users: Container[];
+}
+
+export function isVolume(status: VolumeStatus | undefined): boolean {
+  return status?.Kind !== "directory" && status?.Kind !== "dump";
+}
+
+/** What identifies it in a URL. The names of directories and dumps contain slashes. */
+export function keyOf(name: string, status: VolumeStatus | undefined): string {
+  return status && !isVolume(status) ? status.ID : name;
 }
 
 export function volumeRows(
   volumes: Volume[],
-  statuses: VolumeStatus[],
+  inventory: VolumeStatus[],
   containers: Container[],
 ): VolumeRow[] {
+  const statuses = inventory.filter((each) => each.State !== "unprotected");
+  const unprotected = inventory.filter((each) => each.State === "unprotected");
   const byName = groupBy(volumes, (each) => each.Name);
   const mounts = containers.flatMap((container) =>
     (container.Mounts ?? []).map(({ Name }) => ({ Name, container })),
@@ -31,24 +45,31 @@ export function volumeRows(
       name,
       node,
       status: statuses.find((each) => each.Name === name),
+      unprotected: unprotected.find((each) => each.Name === name && each.Home === node),
       users: (users.get(name) ?? [])
         .map((each) => each.container)
         .filter((each) => !isAmbiguous || each.Node?.Name === node),
     };
   };
   // The engines' lists lack a volume whose home is down.
-  const unlisted = statuses.filter((each) => !byName.has(each.Name));
+  const unlisted = statuses.filter((each) => isVolume(each) && !byName.has(each.Name));
+  const usersOf = ({ Containers }: VolumeStatus) =>
+    containers.filter((each) => each.Names.some((name) => Containers?.includes(name.replace(/.*\//, ""))));
   return [
     ...volumes.map((each) => rowOf(each.Name, each.Node?.Name, each)),
     ...unlisted.map((each) => rowOf(each.Name, each.Home)),
+    ...inventory
+      .filter((each) => !isVolume(each))
+      .map((each) => ({ ...rowOf(each.Name, each.Home), users: usersOf(each) })),
   ];
 }
 
-export function rowState({ status, users }: VolumeRow): State {
+export function rowState({ status, unprotected, users }: VolumeRow): State {
   if (status) return volumeState(status);
+  if (unprotected) return { tone: unprotected.LastError ? "bad" : "warn", text: "Unprotected" };
   return users.length > 0 ? { tone: "ok", text: "In use" } : { tone: "off", text: "Unused" };
 }
 
-export function isPrunable({ volume, status, users }: VolumeRow): boolean {
-  return !status && users.length === 0 && volume?.Labels?.["io.drover.lock"] !== "true";
+export function isPrunable({ volume, status, unprotected, users }: VolumeRow): boolean {
+  return !status && !unprotected && users.length === 0 && volume?.Labels?.["io.drover.lock"] !== "true";
 }

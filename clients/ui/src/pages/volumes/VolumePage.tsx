@@ -9,12 +9,12 @@ import { ActionMenu } from "../../components/buttons";
 import { DataTable } from "../../components/DataTable";
 import { Body, Missing, Page, PageTabs, Section } from "../../components/Page";
 import { Empty, Failure, Loaded, Warning } from "../../components/states";
-import { Facts, Lines, None, Time } from "../../components/values";
+import { Command, Facts, Lines, None, Time } from "../../components/values";
 import { docker } from "../../model/commands";
 import { bytes, seconds, sentence } from "../../model/format";
 import { labelLines } from "../../model/input";
 import { isUp } from "../../model/states";
-import { rowState, type VolumeRow } from "../../model/volumes";
+import { isVolume, keyOf, rowState, type VolumeRow } from "../../model/volumes";
 import { ContainerTable } from "../containers/columns";
 import { useVolumeRows } from "./Volumes";
 
@@ -31,7 +31,7 @@ function Snapshots({
   row: VolumeRow;
   ofTarget?: boolean;
 }): ReactElement {
-  const snapshots = useRead<SnapshotList>("volume", path`/drover/volumes/${name}/snapshots`, {
+  const snapshots = useRead<SnapshotList>("volume", path`/drover/volumes/${keyOf(name, status)}/snapshots`, {
     query: { backups: ofTarget && 1 },
     enabled: !!status,
   });
@@ -45,11 +45,12 @@ function Snapshots({
   if (!status) return empty;
   return (
     <Loaded query={snapshots}>
-      {({ Snapshots, Warnings }) => (
+      {({ Snapshots, Warnings, LoadCommand }) => (
         <>
           {Warnings.map((warning) => (
             <Warning key={warning}>{sentence(warning)}</Warning>
           ))}
+          {LoadCommand && Snapshots.length > 0 && <Command text={LoadCommand} label="load command" />}
           <DataTable
             label={ofTarget ? "Backups" : "Snapshots"}
             rows={Snapshots}
@@ -89,7 +90,7 @@ function Snapshots({
                 render: (row) => (
                   <ActionMenu
                     label={`Actions for ${row.Name || row.ID}`}
-                    actions={actions.snapshotActions(name, row, status?.Group)}
+                    actions={actions.snapshotActions(name, row, status)}
                   />
                 ),
               },
@@ -101,7 +102,8 @@ function Snapshots({
   );
 }
 
-function Summary({ row: { volume, node, status, users } }: { row: VolumeRow }): ReactElement {
+function Summary({ row: { volume, node, status, unprotected, users } }: { row: VolumeRow }): ReactElement {
+  const { LastError, Protect } = status ?? unprotected ?? {};
   const replicas = status?.Replicas.map(({ Node, SyncedAt }) => (
     <div key={Node}>
       {Node}, synced <Time value={SyncedAt} never="never" />
@@ -109,7 +111,7 @@ function Summary({ row: { volume, node, status, users } }: { row: VolumeRow }): 
   ));
   return (
     <Body>
-      {status?.LastError && <Failure error={status.LastError} />}
+      {LastError && <Failure error={LastError} />}
       {status?.Warnings.map((warning) => (
         <Warning key={warning}>{sentence(warning)}</Warning>
       ))}
@@ -131,6 +133,11 @@ function Summary({ row: { volume, node, status, users } }: { row: VolumeRow }): 
           ],
         ]}
       />
+      {Protect && (
+        <Section title="Protect it with daily snapshots">
+          <Command text={Protect} />
+        </Section>
+      )}
       <Section title="Used by">
         <ContainerTable containers={users} empty="No container uses this volume." />
       </Section>
@@ -142,8 +149,10 @@ function Details({ row }: { row: VolumeRow }): ReactElement {
   const { id, name, status } = row;
   const nodes = (useNodes().data ?? []).filter(isUp).map((node) => node.Description.Hostname);
   const others = nodes.filter((node) => node !== row.node).sort();
-  const canHavePolicy = useIsClustered() === true && id === name;
-  const needsHome = status && (status.State === "lost" || (nodes.length > 0 && !nodes.includes(status.Home)));
+  const isOfEngine = isVolume(status ?? row.unprotected);
+  const canHavePolicy = useIsClustered() === true && id === name && (isOfEngine || !!status);
+  const needsHome =
+    status && isOfEngine && (status.State === "lost" || (nodes.length > 0 && !nodes.includes(status.Home)));
   return (
     <Page
       title={name}
@@ -153,9 +162,9 @@ function Details({ row }: { row: VolumeRow }): ReactElement {
       }
       actions={[
         canHavePolicy && actions.editPolicy(name, status),
-        canHavePolicy && others.length > 0 && actions.moveVolume(name, others),
-        status && actions.verifyVolume(name),
-        actions.removeVolume(id),
+        canHavePolicy && isOfEngine && others.length > 0 && actions.moveVolume(name, others),
+        status && actions.verifyVolume(name, status),
+        isOfEngine && actions.removeVolume(id),
       ]}
     >
       <PageTabs

@@ -1,6 +1,6 @@
 import { useMemo, type ReactElement } from "react";
 import { newVolume, pruneVolumes } from "../../actions/volumes";
-import { useContainers, useIsClustered, useRead, useVolumes, useVolumeStatuses } from "../../api/queries";
+import { useContainers, useDataInventory, useIsClustered, useRead, useVolumes } from "../../api/queries";
 import type { Volume } from "../../api/types";
 import { List, stateColumn } from "../../components/List";
 import { Page } from "../../components/Page";
@@ -11,7 +11,7 @@ import { displayName } from "../../model/states";
 import { isPrunable, rowState, volumeRows, type VolumeRow } from "../../model/volumes";
 
 export function useVolumeRows(): VolumeRow[] {
-  const [volumes, statuses, containers] = [useVolumes().data, useVolumeStatuses().data, useContainers().data];
+  const [volumes, statuses, containers] = [useVolumes().data, useDataInventory().data, useContainers().data];
   return useMemo(
     () => volumeRows(volumes?.Volumes ?? [], statuses ?? [], containers ?? []),
     [volumes, statuses, containers],
@@ -36,9 +36,9 @@ export function Volumes(): ReactElement {
   const sizeOf = useSizeOf();
   const volumes = useVolumes();
   // Until users and policies are known, every volume looks unused.
-  const [containers, statuses, isClustered] = [useContainers(), useVolumeStatuses(), useIsClustered()];
+  const [containers, statuses, isClustered] = [useContainers(), useDataInventory(), useIsClustered()];
   const isComplete = containers.isSuccess && (statuses.isSuccess || isClustered === false);
-  const timeColumn = (title: string, key: "LastSnapshot" | "LastBackup") => ({
+  const timeColumn = (title: string, key: "LastSnapshot" | "LastBackup" | "LastVerifiedRestore") => ({
     title,
     width: 124,
     value: (row: VolumeRow) => seconds(row.status?.[key]),
@@ -90,6 +90,7 @@ export function Volumes(): ReactElement {
               },
               timeColumn("Last snapshot", "LastSnapshot"),
               timeColumn("Last backup", "LastBackup"),
+              timeColumn("Verified restore", "LastVerifiedRestore"),
             ]}
           />
         )}
