@@ -45,8 +45,23 @@ void Applier::apply(const Operation& operation) {
     removeUnlessKept(parent, name, std::string(operation.path), 0);
     return;
   }
-  removeEntry(parent, name);
+  clearPlace(operation.path);
   if (operation.kind != remove) makeNode(operation);
+}
+
+// A directory that still has kept entries is renamed, because no snapshot has them.
+void Applier::clearPlace(std::string_view path) {
+  const auto [parent, name] = locate(path);
+  if (kept_.isEmpty() || typeOf(parent, name) != S_IFDIR) {
+    removeEntry(parent, name);
+    return;
+  }
+  if (removeUnlessKept(parent, name, std::string(path), 0)) return;
+  constexpr size_t maxStem = 200;
+  std::string aside;
+  for (int number = 1; aside.empty() || typeOf(parent, aside) != 0; number++)
+    aside = name.substr(0, maxStem) + ".excluded-" + std::to_string(number);
+  require(::renameat(parent, name.c_str(), parent, aside.c_str()), "rename", path);
 }
 
 // Returns whether the entry is gone.
@@ -87,7 +102,7 @@ void Applier::openFile(const Operation& operation) {
   const auto [parent, name] = locate(operation.path);
   int flags = O_WRONLY | O_NONBLOCK;
   if (operation.kind == Operation::Kind::createFile) {
-    removeEntry(parent, name);
+    clearPlace(operation.path);
     flags |= O_CREAT | O_EXCL;
   } else if (typeOf(parent, name) != S_IFREG) {
     throw std::runtime_error("the replica lacks the file " + std::string(operation.path));

@@ -24,6 +24,7 @@ class Applier {
     std::string name;
   };
   Place locate(std::string_view path);
+  void clearPlace(std::string_view path);
   bool removeUnlessKept(int parent, const std::string& name, const std::string& path, size_t depth);
   void makeDirectory(std::string_view path);
   void openFile(const Operation& operation);
