@@ -27,10 +27,8 @@ class ClusterRestore {
     for (const auto& each : objects)
       co_await run_.attempt(each.first, restoreObject(each.first, each.second));
     co_await volumes_.listBackups(objects);
-    for (const auto& each : objects) {
-      if (each.first.starts_with(storedVolumeKind.prefix))
-        co_await run_.attempt(each.first, volumes_.restoreVolume(idIn(each.first), each.second));
-    }
+    for (const std::string& key : volumesInRestoreOrder(objects))
+      co_await run_.attempt(key, volumes_.restoreVolume(idIn(key), objects.at(key)));
     volumes_.warnOfRemovedVolumes();
     run_.job.progress = "Creating services and containers";
     for (const auto& each : objects) {

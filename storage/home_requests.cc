@@ -104,6 +104,9 @@ HomeRequests::HomeRequests(Site& site, Operations& operations, Failover& failove
   site.peers.handle("restore-new", [this](std::string request) {
     return restoreNewVolume(site_, operations_, std::move(request), nullptr);
   });
+  site.peers.handle("restore-nested", [this](std::string request) {
+    return restoreNestedDirectory(site_, operations_, std::move(request));
+  });
   addJob("snapshot", &HomeRequests::runSnapshot);
   addJob("restore", &HomeRequests::runRestore);
   addJob("move", &HomeRequests::runMove);

@@ -1,6 +1,7 @@
 #include "storage/new_volumes.h"
 
 #include "base/url.h"
+#include "docker/mount_source.h"
 #include "storage/jobs/volume_access.h"
 #include "storage/new_directories.h"
 
@@ -75,7 +76,7 @@ Volume successorOf(const Volume& old) {
 }
 
 base::Task<std::string> restoreNewVolume(Site& site, Operations& operations, std::string request,
-                                         Progress progress) {
+                                         Progress progress, std::string restoredPath) {
   std::optional<Volume> from = decodeVolume("new", request);
   if (!from) throw base::ApiError(400, "invalid volume");
   const std::string name =
@@ -85,6 +86,8 @@ base::Task<std::string> restoreNewVolume(Site& site, Operations& operations, std
   bool keepsFiles = false;
   if (isNew && from->isDirectory()) {
     keepsFiles = co_await placeDirectory(site, *from);
+    if (!restoredPath.empty() && docker::isWithin(from->directory.realPath, restoredPath))
+      keepsFiles = false;
     if (keepsFiles) from->restore.reset();
   } else if (isNew && from->isDump()) {
     if (known) throw base::ApiError(409, name + " already exists");
@@ -114,6 +117,19 @@ base::Task<std::string> restoreNewVolume(Site& site, Operations& operations, std
   }
   co_await operations.restores.resume(id, std::move(progress));
   co_return keepsFiles ? R"({"Kept":true})" : "{}";
+}
+
+std::string nestedDirectoryRequest(const Volume& volume, const std::string& restoredPath) {
+  base::JsonWriter json;
+  json.object().member("Volume", newVolumeRequest(volume)).member("RestoredPath", restoredPath);
+  return json.endObject().text();
+}
+
+base::Task<std::string> restoreNestedDirectory(Site& site, Operations& operations,
+                                               std::string request) {
+  const rapidjson::Document asked = base::parseJson(request);
+  return restoreNewVolume(site, operations, std::string(base::text(asked, "Volume")), nullptr,
+                          std::string(base::text(asked, "RestoredPath")));
 }
 
 bool hasKeptFiles(std::string_view response) {

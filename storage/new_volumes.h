@@ -18,9 +18,15 @@ bool isAwaitingData(const Volume& volume);
 Volume successorOf(const Volume& old);
 
 // The peer operation "restore-new": creates a volume on this node, and waits until a snapshot is
-// restored into it. A device or a host directory that has files keeps them.
+// restored into it. A device or a host directory that has files keeps them, unless its real path is
+// below `restoredPath`.
 base::Task<std::string> restoreNewVolume(Site& site, Operations& operations, std::string request,
-                                         Progress progress);
+                                         Progress progress, std::string restoredPath = {});
+// The peer operation "restore-nested": the same for a directory inside one that the caller has just
+// restored at `restoredPath`, so that its files are those of the outer backup.
+std::string nestedDirectoryRequest(const Volume& volume, const std::string& restoredPath);
+base::Task<std::string> restoreNestedDirectory(Site& site, Operations& operations,
+                                               std::string request);
 bool hasKeptFiles(std::string_view response);
 std::string keptFilesWarning(const std::string& name, const std::string& snapshot);
 

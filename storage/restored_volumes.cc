@@ -17,6 +17,18 @@ void requireSameBackup(const Volume& existing, const Snapshot& chosen) {
 
 }  // namespace
 
+std::vector<std::string> volumesInRestoreOrder(const std::map<std::string, std::string>& objects) {
+  std::multimap<std::string, std::string> byPath;
+  for (const auto& [key, value] : objects) {
+    if (!key.starts_with(storedVolumeKind.prefix)) continue;
+    const std::optional<Volume> old = decodeVolume(idIn(key), value);
+    byPath.emplace(old ? old->directory.realPath : "", key);
+  }
+  std::vector<std::string> keys;
+  for (const auto& each : byPath) keys.push_back(each.second);
+  return keys;
+}
+
 base::Task<> RestoredVolumes::listBackups(std::map<std::string, std::string> objects) {
   run_.job.progress = "Listing the backups of the volumes";
   const Repository cluster = co_await openSavedCluster(site_, run_.target);
@@ -118,6 +130,18 @@ void RestoredVolumes::keepLiveVolume(const Volume& existing) {
                               " exists since an earlier run, and keeps its current data");
 }
 
+// `old` is where a directory was in the old cluster.
+base::Task<std::string> RestoredVolumes::create(const Volume& volume, const std::string& node,
+                                                const HostDirectory& old) {
+  for (const auto& [home, outer] : written_) {
+    if (home == node && !old.path.empty() &&
+        (docker::isWithin(old.path, outer.path) || docker::isWithin(old.realPath, outer.realPath)))
+      return site_.peers.call(node, "restore-nested",
+                              nestedDirectoryRequest(volume, outer.realPath), longestJob);
+  }
+  return site_.peers.call(node, "restore-new", newVolumeRequest(volume), longestJob);
+}
+
 base::Task<> RestoredVolumes::restoreVolume(std::string id, std::string value) {
   std::optional<Volume> old = decodeVolume(id, value);
   if (old && old->removed && old->policy.backupTarget == run_.target.name &&
@@ -175,8 +199,7 @@ base::Task<> RestoredVolumes::restoreVolume(std::string id, std::string value) {
     warnOfOtherTimes(old->name, chosen);
   }
   const std::string node = existing ? existing->home : nodeFor(old->home);
-  const std::string response =
-      co_await site_.peers.call(node, "restore-new", newVolumeRequest(volume), longestJob);
+  const std::string response = co_await create(volume, node, old->directory);
   hasLostVolume_ = hadLost;
   failed_.erase(old->name);
   if (hadKeptFiles || hasKeptFiles(response)) {
@@ -185,6 +208,8 @@ base::Task<> RestoredVolumes::restoreVolume(std::string id, std::string value) {
     volumes_.insert(old->name);
   }
   const Volume* now = site_.volumes.named(old->name);
+  if (now && now->isDirectory() && !existing && !hasKeptFiles(response))
+    written_.emplace(node, now->directory);
   if (now && now->directory.mountPoint != old->directory.mountPoint)
     run_.job.warnings.push_back(old->name + " is on the file system at " +
                                 now->directory.mountPoint + ", and was on the one at " +

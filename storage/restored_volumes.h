@@ -11,6 +11,10 @@
 
 namespace storage {
 
+// Returns the keys of the saved volumes. A directory precedes those inside it, whose files would
+// otherwise make it look as if it were in use.
+std::vector<std::string> volumesInRestoreOrder(const std::map<std::string, std::string>& objects);
+
 class RestoredVolumes {
  public:
   RestoredVolumes(Site& site, RestoreRun& run) : site_(site), run_(run) {}
@@ -52,6 +56,8 @@ class RestoredVolumes {
   Snapshot matchingBackup(const Volume& old) const;
   base::Task<> restoreDump(Volume old);
   std::string nodeFor(const std::string& oldHome);
+  base::Task<std::string> create(const Volume& volume, const std::string& node,
+                                 const HostDirectory& old);
   void keepLiveVolume(const Volume& existing);
   base::Task<> keepLaterBackup(std::string name, std::string restored);
 
@@ -62,6 +68,7 @@ class RestoredVolumes {
   std::map<std::string, std::string> snapshots_;             // the chosen backups, by volume
   std::map<std::string, std::string> removed_;               // names, by backup ID
   std::vector<std::pair<Volume, std::string>> directories_;  // each old one, and its name here
+  std::multimap<std::string, HostDirectory> written_;        // what this run has restored, by node
   std::set<std::string> volumes_, failed_;
   std::set<std::string> restoredEarlier_;       // volumes that came from another target
   std::map<std::string, std::string> awaited_;  // the other target, by volume
