@@ -83,6 +83,20 @@ std::vector<std::string> StackSnapshots::leftOut(const std::string& stack) const
   return sentences;
 }
 
+std::vector<std::string> StackSnapshots::notRestored(
+    const std::string& stack, const services::StackSnapshot& snapshot) const {
+  Data data = dataOf(stack);
+  for (const auto& [name, home] : data.homes) {
+    const Volume* volume = site_.volumes.named(name);
+    if (!volume || std::ranges::count(snapshot.volumes, volume->id) == 0) data.leftOut.insert(name);
+  }
+  std::vector<std::string> sentences;
+  for (const std::string& each : data.leftOut)
+    sentences.push_back("the snapshot lacks " + each.substr(0, each.find("; include it")) +
+                        ", which keeps its newer data");
+  return sentences;
+}
+
 base::Task<std::string> StackSnapshots::prepareHere(std::string request) {
   const std::string name(base::text(base::parseJson(request), "Name"));
   const std::string id = co_await home_.prepareSnapshot(name);

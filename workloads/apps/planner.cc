@@ -308,6 +308,10 @@ base::Task<api::Plan> Planner::deploy(DeployRequest request) {
 
 base::Task<api::Plan> Planner::rollBack(DeployRequest request, std::optional<uint64_t> to) {
   if (request.isRestricted) co_await access_.requireUnprotected(request.stack);
+  // The same command repeats a rollback whose data could not be restored.
+  if (const Revision& last = stacks_.get(request.stack).current();
+      !to && request.restoresData && last.needsRestore())
+    to = last.rollbackTo;
   const Revision* earlier =
       to ? &stacks_.revision(request.stack, *to) : stacks_.get(request.stack).lastGood();
   if (!earlier)
@@ -325,7 +329,11 @@ base::Task<api::Plan> Planner::rollBack(DeployRequest request, std::optional<uin
   draft.revision = rollbackTo(*earlier);
   draft.revision.rollsBackOnFailure = current.rollsBackOnFailure;
   draft.revision.takesSnapshots = current.takesSnapshots;
-  if (request.restoresData) draft.revision.restores = draft.stack.dataAfter(earlier->number);
+  if (request.restoresData) {
+    draft.revision.restores = draft.stack.dataAfter(earlier->number);
+    std::ranges::move(site_.data.notRestored(request.stack, *draft.revision.restores),
+                      std::back_inserter(draft.plan.warnings));
+  }
   draft.content = stacks_.content(*earlier);
   draft.redaction = redactionFor(*earlier, draft.content.source,
                                  redactionFor(current, stacks_.content(current).source));

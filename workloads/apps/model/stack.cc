@@ -202,6 +202,12 @@ const services::StackSnapshot& Stack::dataAfter(uint64_t number) const {
   const Revision* next = find(number + 1);
   while (next && next->needsSnapshot()) next = find(next->number + 1);
   const std::string subject = "revision " + std::to_string(number) + " of stack " + name;
+  if (next && next->isDataRestored)
+    throw base::ApiError(
+        409, "the data of " + subject +
+                 " is in the snapshot before-restore-… of each "
+                 "volume; find it with \"docker drover volume snapshots\", restore it with "
+                 "\"docker drover volume restore\", and roll back without --with-data");
   if (!next || !next->snapshot)
     throw base::ApiError(409, "no snapshot was taken when " + subject +
                                   " was replaced; deploy with --snapshot from now on, or restore "

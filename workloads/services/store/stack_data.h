@@ -24,6 +24,9 @@ class StackData {
 
   // Returns a sentence for each piece of the stack's data that a snapshot would leave out.
   virtual std::vector<std::string> leftOut(const std::string& stack) const = 0;
+  // The same for the data that a restore of this snapshot would leave as it is.
+  virtual std::vector<std::string> notRestored(const std::string& stack,
+                                               const StackSnapshot& snapshot) const = 0;
   // The ID is empty if the stack has no data.
   virtual base::Task<StackSnapshot> take(std::string stack, std::string name) = 0;
   // Checks that the snapshot can be restored, and returns the names of its volumes and its time.
