@@ -11,6 +11,7 @@
 #include "base/wall_clock.h"
 #include "clients/api/storage.h"
 #include "clients/cli/jobs.h"
+#include "docker/mount_source.h"
 
 namespace cli {
 namespace {
@@ -22,8 +23,9 @@ struct SnapshotReference {
 
 SnapshotReference parseSnapshotReference(const std::string& text) {
   // The path of a directory can have an @ too.
-  const size_t at = text.find('/') == text.npos ? text.find('@') : text.rfind('@');
-  if (at == text.npos || (at > 0 && text.find('/', at) != text.npos)) return {text, ""};
+  const bool isPath = text.find('/') < text.find('@');
+  const size_t at = isPath ? text.rfind('@') : text.find('@');
+  if (at == text.npos || (isPath && text.find('/', at) != text.npos)) return {text, ""};
   if (at == 0 || at + 1 == text.size())
     throw UsageError("\"" + text + "\" must have the form VOLUME@SNAPSHOT");
   return {text.substr(0, at), text.substr(at + 1)};
@@ -121,15 +123,25 @@ std::map<std::string, std::string> givenLabels(const Context& context, const cha
   return given;
 }
 
+bool hasSchedule(Context& context, const std::string& name) {
+  const auto all = context.client.get<std::vector<api::VolumeStatus>>("/drover/volumes");
+  return std::ranges::any_of(all, [&](const api::VolumeStatus& each) {
+    return each.name == name && each.protect.empty();
+  });
+}
+
 int addVolume(Context& context) {
   const std::string& name = context.operands[0];
   std::map<std::string, std::string> given = givenLabels(context, "label");
-  if (!given.contains("io.drover.backup.target"))
-    given.emplace("io.drover.snapshot.schedule", "24h");
   const size_t colon = name.find(':');
   if (name.starts_with('/') || name.starts_with('.') ||
       (colon != name.npos && name[colon + 1] != '/'))
     throw UsageError("name a directory as NODE:PATH, with an absolute path");
+  const std::string listedName =
+      colon == name.npos ? name
+                         : name.substr(0, colon + 1) + docker::cleanSource(name.substr(colon + 1));
+  if (!given.contains("io.drover.backup.target") && !hasSchedule(context, listedName))
+    given.emplace("io.drover.snapshot.schedule", "24h");
   const auto volume =
       colon == name.npos
           ? context.client.post<api::VolumeStatus>(
@@ -207,8 +219,11 @@ int listSnapshots(Context& context) {
       context.err << "  " << printable(line) << "\n";
   }
   if (list.loadCommand && !list.snapshots.empty() && !context.has("quiet") &&
-      !context.has("format"))
-    context.err << "To load the newest dump: " << printable(*list.loadCommand) << "\n";
+      !context.has("format")) {
+    context.err << "To load the newest dump, stop the application and run:\n";
+    std::istringstream lines(*list.loadCommand);
+    for (std::string line; std::getline(lines, line);) context.err << printable(line) << "\n";
+  }
   return exitSuccess;
 }
 

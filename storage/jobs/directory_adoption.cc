@@ -1,8 +1,11 @@
 #include "storage/jobs/directory_adoption.h"
 
 #include "base/digest.h"
+#include "cluster/catalog/unprotected.h"
 #include "docker/mount_source.h"
+#include "labels/protected_label.h"
 #include "storage/jobs/label_sources.h"
+#include "storage/jobs/volume_access.h"
 
 namespace storage {
 namespace {
@@ -12,6 +15,12 @@ constexpr std::chrono::minutes examineAgainAfter(10);
 
 std::string unprotectedKey(const std::string& path) {
   return std::string(unprotectedRecords) + base::sha256(path).substr(0, 24);
+}
+
+bool isPrivileged(const Site& site, const User& user) {
+  catalog::ProtectedObjects* objects = site.context.restrictions.protectedObjects;
+  return objects && site.context.restrictions.hasDeployers &&
+         (user.labels.contains(labels::protectedLabel) || objects->isPrivileged(user.id));
 }
 
 }  // namespace
@@ -59,7 +68,17 @@ DirectoryAdoption::DirectoryAdoption(Site& site, Adoption& adoption)
   site.volumes.onChange([this] { controller_.wake(); });
 }
 
-// The newest container of each service speaks for it, and the newest service for a directory.
+// A further container on a directory must not replace the policy that it has.
+void DirectoryAdoption::prefer(Wanted& known, Wanted other, const Volume* object) {
+  const auto rankOf = [object](const Wanted& each) {
+    return std::tuple(each.isPrivileged, each.isWriter,
+                      object && object->labelSource == each.source.name, each.created);
+  };
+  if (rankOf(other) > rankOf(known)) std::swap(known, other);
+  if (other.source.labels != known.source.labels) known.source.overruled = other.source.name;
+}
+
+// The newest container of each service speaks for it.
 DirectoryAdoption::Survey DirectoryAdoption::survey() const {
   std::map<std::string, User> newest;
   for (const auto& [id, entry] : site_.context.index.of(site_.context.nodes.self())) {
@@ -73,17 +92,24 @@ DirectoryAdoption::Survey DirectoryAdoption::survey() const {
   }
   Survey found;
   for (const auto& [source, user] : newest) {
-    found.sources.insert(source);
+    found.sources[source] = user.id;
     std::vector<std::string> earlier;
     for (SelectedDirectory& each : selectedDirectories(user.labels, user.binds)) {
-      Wanted wanted{
-          {std::move(each.labels), source, projectOf(user.labels)}, each.isExplicit, user.created};
+      const auto writesIt = [&each](const BindMount& bind) {
+        return bind.isWritable && bind.source == each.source;
+      };
+      Wanted wanted{{std::move(each.labels), source, projectOf(user.labels)},
+                    user.id,
+                    each.isExplicit,
+                    isPrivileged(site_, user),
+                    std::ranges::any_of(user.binds, writesIt),
+                    user.created};
       for (const std::string& other : earlier) {
         if (docker::isWithin(each.source, other)) wanted.outer.push_back(other);
       }
       earlier.push_back(each.source);
       Wanted& known = found.wanted.emplace(each.source, wanted).first->second;
-      if (wanted.created > known.created) known = std::move(wanted);
+      prefer(known, std::move(wanted), objectAt(each.source));
     }
   }
   return found;
@@ -118,11 +144,10 @@ void DirectoryAdoption::reconcile() {
     return controller_.wakeAfter(std::chrono::seconds(1));
   const Survey found = survey();
   std::erase_if(examined_, [&](const auto& each) { return !found.wanted.contains(each.first); });
-  std::map<const Volume*, const Wanted*> selected;
+  std::map<const Volume*, Wanted> selected;
   for (const auto& [path, wanted] : found.wanted) {
     if (const Volume* object = objectAt(path)) {
-      const Wanted*& known = selected.emplace(object, &wanted).first->second;
-      if (wanted.created > known->created) known = &wanted;
+      prefer(selected.emplace(object, wanted).first->second, wanted, object);
     } else if (!examined_.contains(path) || site_.context.loop.now() >= examined_[path].until) {
       auto report = [this, path = path](const std::string& error) {
         if (!error.empty()) publish(path, error, false);
@@ -135,12 +160,26 @@ void DirectoryAdoption::reconcile() {
   }
   for (const Volume* each : existing) {
     // The labels outlive their container, until one with its name comes without them.
-    if (!selected.contains(each) && !found.sources.contains(each->labelSource)) continue;
-    Adoption::LabelSource source;
-    if (selected.contains(each)) source = selected[each]->source;
-    if (source.differsFrom(*each))
-      chores_.run("relabel " + each->name, adoption_.relabel(each->id, std::move(source)));
+    const bool isSelected = selected.contains(each);
+    Wanted& wanted = selected[each];
+    if (!isSelected && found.sources.contains(each->labelSource))
+      wanted.container = found.sources.at(each->labelSource);
+    const std::string& overruled = wanted.source.overruled;
+    site_.reports.setWarning(each->id, "labels",
+                             overruled.empty() ? ""
+                                               : "the storage labels of " + overruled +
+                                                     " do not apply, because those of " +
+                                                     wanted.source.name + " differ");
+    if (!wanted.container.empty() && wanted.source.differsFrom(*each))
+      chores_.run("relabel " + each->name, relabel(each->id, std::move(wanted)));
   }
+}
+
+// The labels of a container that a member may have created can do only what that member can.
+base::Task<> DirectoryAdoption::relabel(std::string id, Wanted wanted) {
+  const bool isRestricted = co_await mayBeOfMember(site_, wanted.container);
+  if (isRestricted) co_await requireUnprotectedVolume(site_, id);
+  co_await adoption_.relabel(std::move(id), std::move(wanted.source));
 }
 
 base::Task<> DirectoryAdoption::examine(std::string path, Wanted wanted) {
@@ -154,7 +193,17 @@ base::Task<> DirectoryAdoption::examine(std::string path, Wanted wanted) {
     isCovered =
         isCovered || (outer && overlapOf(*outer, located.directory.realPath) == Overlap::inside);
   }
-  if (!isCovered && located.refusal.empty()) co_await adopt(located, std::move(wanted.source));
+  if (!isCovered && located.refusal.empty()) {
+    Volume directory;
+    directory.home = site_.peers.self();
+    directory.name = directoryName(site_, located.directory.path);
+    defineDirectory(directory, located.directory);
+    const bool isRestricted = co_await mayBeOfMember(site_, wanted.container);
+    if (isRestricted)
+      co_await catalog::requireUnprotected(site_.context.restrictions,
+                                           containersAt(site_, directory));
+    co_await adopt(located, std::move(wanted.source));
+  }
   examined_[path] = {site_.context.loop.now() + examineAgainAfter, located.directory.realPath};
   publish(path, isCovered ? "" : located.refusal, !wanted.isExplicit);
 }

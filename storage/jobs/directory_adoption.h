@@ -36,18 +36,22 @@ class DirectoryAdoption {
  private:
   struct Wanted {
     Adoption::LabelSource source;
-    bool isExplicit = false;
+    std::string container;  // its ID
+    bool isExplicit = false, isPrivileged = false, isWriter = false;
     int64_t created = 0;
     std::vector<std::string> outer = {};  // the container's selected paths above it
   };
   struct Survey {
     std::map<std::string, Wanted> wanted;  // by path
-    std::set<std::string> sources;         // of the labels of all containers with bind mounts
+    // The newest container of each label source that has bind mounts.
+    std::map<std::string, std::string> sources;
   };
+  static void prefer(Wanted& known, Wanted other, const Volume* object);
   Survey survey() const;
   const Volume* objectAt(const std::string& path) const;
   void reconcile();
   base::Task<> examine(std::string path, Wanted wanted);
+  base::Task<> relabel(std::string id, Wanted wanted);
   void publish(const std::string& path, const std::string& reason, bool isSkipped);
 
   Site& site_;

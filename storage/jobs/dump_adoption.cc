@@ -36,23 +36,23 @@ void DumpAdoption::reconcile() {
   if (!site_.context.leadership.isSynced(site_.context.leadership.enteredAt() +
                                          std::chrono::seconds(10)))
     return controller_.wakeAfter(std::chrono::seconds(1));
-  std::set<std::string> names;
+  std::map<std::string, std::string> names;  // with the ID of one of their containers
   for (const auto& [id, entry] : site_.context.index.of(self->id)) {
     const catalog::ContainerFacts& facts = entry->second;
     if (!facts.running || facts.names.empty()) continue;
     const labels::Labels given = orchestrator::mapped(facts.labels);
     std::string name = dumpNameOf(given, facts.names.front());
     if (!isOneOff(given) && (given.contains(labels::dumpLabel) || site_.volumes.named(name)))
-      names.insert(std::move(name));
+      names.emplace(std::move(name), id);
   }
-  for (const std::string& name : names) {
+  for (const auto& [name, container] : names) {
     const std::vector<User> sources = dumpSourcesOn(site_, self->id, name);
     const Volume* dump = site_.volumes.named(name);
     if (!sources.empty()) {
       reconcileDump(name, *std::ranges::max_element(sources, {}, &User::created));
     } else if (dump && site_.isHome(*dump) && !dump->containerLabels.empty()) {
       // Its container has come back without the label.
-      chores_.run("relabel " + name, adoption_.relabel(dump->id, Adoption::LabelSource()));
+      chores_.run("relabel " + name, relabel(*dump, Adoption::LabelSource(), container));
     }
   }
 }
@@ -63,12 +63,11 @@ void DumpAdoption::reconcileDump(const std::string& name, const User& source) {
                                     projectOf(source.labels)};
   const Volume* dump = site_.volumes.named(name);
   if (dump && site_.isHome(*dump)) {
-    if (given.differsFrom(*dump))
-      chores_.run("relabel " + name, adoption_.relabel(dump->id, given));
+    if (given.differsFrom(*dump)) chores_.run("relabel " + name, relabel(*dump, given, source.id));
     return;
   }
   if (!isFirstWithSource(name, dump)) return;
-  if (dump) return chores_.run("take over " + name, takeOver(*dump));
+  if (dump) return chores_.run("take over " + name, takeOver(*dump, source.id));
   Volume added;
   added.name = name;
   defineDump(added, labels::dumpOf(source.labels).preset, false);
@@ -95,8 +94,15 @@ base::Task<> DumpAdoption::adopt(Volume dump) {
   co_await site_.context.store.withLease("adopt/dumps", "protect " + dump.name, work);
 }
 
+base::Task<> DumpAdoption::relabel(Volume dump, Adoption::LabelSource source,
+                                   std::string container) {
+  co_await requireSameProtection(site_, dump, std::move(container));
+  co_await adoption_.relabel(dump.id, std::move(source));
+}
+
 // The former home keeps its snapshots until they expire.
-base::Task<> DumpAdoption::takeOver(Volume dump) {
+base::Task<> DumpAdoption::takeOver(Volume dump, std::string container) {
+  co_await requireSameProtection(site_, dump, std::move(container));
   Directory::Change change = [&](Volume& each) {
     if (each.epoch != dump.epoch || each.removed) return false;
     each.holders[each.home] = {Role::archive};

@@ -5,6 +5,7 @@
 #include "base/wall_clock.h"
 #include "storage/jobs/label_sources.h"
 #include "storage/jobs/repositories.h"
+#include "storage/jobs/volume_access.h"
 #include "storage/model/dump.h"
 #include "storage/replication/frame.h"
 
@@ -102,22 +103,29 @@ bool isDatabaseStarting(const Site& site, const Volume& dump) {
                         : health == "starting" && age < healthStartSeconds;
 }
 
+// The dumps outlive their container, and a member could create another one with its name.
+base::Task<> requireSameProtection(Site& site, Volume dump, std::string container) {
+  if (!isProtectedDump(dump)) co_return;
+  const bool isRestricted = co_await mayBeOfMember(site, std::move(container));
+  if (isRestricted)
+    throw base::ApiError(409,
+                         "the earlier dumps of " + dump.name +
+                             " are of a protected container, and its container now is not "
+                             "one; an admin can start a new series with \"docker drover volume "
+                             "rm " +
+                             dump.name + "\"");
+}
+
 Dumps::Dumps(Site& site) : site_(site) {
   site.peers.handle("dump-output", std::bind_front(&Dumps::errorOutputHere, this));
 }
 
-// The dumps outlive their container, and a member could create another one with its name.
 base::Task<> Dumps::followProtection(Volume volume, User source) {
+  co_await requireSameProtection(site_, volume, source.id);
   catalog::ProtectedObjects* objects = site_.context.restrictions.protectedObjects;
   const allowlist::Reference container{allowlist::Reference::Kind::container, source.id, ""};
   std::string why;
   if (objects) why = co_await objects->whyProtected(container);
-  if (why.empty() && isProtectedDump(volume) && site_.context.restrictions.hasDeployers)
-    throw base::ApiError(409, "the earlier dumps of " + volume.name +
-                                  " are of a protected container, and container " + source.name +
-                                  " is not one; an admin can start a new series with \"docker "
-                                  "drover volume rm " +
-                                  volume.name + "\"");
   const std::string preset = labels::dumpOf(source.labels).preset;
   Directory::Change change = [&](Volume& each) {
     const std::string before = each.definition;

@@ -18,6 +18,8 @@ std::vector<User> dumpSourcesOn(const Site& site, const cluster::NodeId& node,
 User dumpSourceOf(const Site& site, const Volume& dump);
 // Whether its container has only just started, so that a scheduled dump should wait.
 bool isDatabaseStarting(const Site& site, const Volume& dump);
+// Throws base::ApiError if a container that members may use would continue a protected series.
+base::Task<> requireSameProtection(Site& site, Volume dump, std::string container);
 
 class Dumps {
  public:

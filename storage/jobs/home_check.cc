@@ -46,6 +46,16 @@ base::Task<> addUsers(Site& site, std::string name, HomeFacts& facts) {
   site.context.state.catchUp();
 }
 
+// A running container does not see a file system that was mounted after its start.
+base::Task<bool> writesBelowMount(Site& site, Volume lost) {
+  constexpr int64_t startSeconds = 2;  // a start follows its check
+  if (!site.unmountedAt.contains(lost.id) && !isUnmounted(lost.loss->reason)) co_return false;
+  const int64_t seenAt = std::max(site.unmountedAt[lost.id], lost.loss->since);
+  HomeFacts facts;
+  co_await addUsers(site, lost.name, facts);
+  co_return facts.hasWriter&& facts.writtenSince <= seenAt + startSeconds;
+}
+
 // After an aborted handover, the volume is this node's again, and its containers are about to
 // start.
 bool isChangingHome(const Site& site, const Volume& volume) {
@@ -97,6 +107,7 @@ base::Task<std::string> checkHome(Site& site, std::string id) {
   if (before.isDirectory()) path = co_await checkPath(site, before);
   if (!path.loss.empty()) {
     const Loss loss{path.loss, base::unixTime()};
+    if (isUnmounted(loss.reason)) site.unmountedAt[id] = loss.since;
     site.workers.clearCheck(id);
     if (!before.loss) co_await errorOf(recordLoss(site, before, loss));
     co_return loss.reason;
@@ -137,9 +148,14 @@ base::Task<std::string> checkHome(Site& site, std::string id) {
   if (!facts.exists)
     throw base::ApiError(409, "volume " + volume.name + " is not defined on its home");
   if (volume.loss) {
+    const bool isHidden = co_await writesBelowMount(site, volume);
+    if (isHidden)
+      co_return "its disk is back, but a container that started without it still writes to the "
+                "directory below the mount point; restart its containers";
     Directory::Change end = [&](Volume& each) { return each.epoch == epoch && endLoss(each); };
     const bool isEnded = co_await site.volumes.update(id, std::move(end));
     if (!isEnded) throw base::ApiError(409, "volume " + volume.name + " has changed meanwhile");
+    site.unmountedAt.erase(id);
     site.context.log.info("lost volume is back", {{"volume", volume.name}});
   }
   co_await recordDirectory(site, volume, worker, report);

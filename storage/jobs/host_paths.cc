@@ -66,7 +66,14 @@ base::Task<std::string> whyRefused(Site& site, LocatedPath located) {
     co_return subject + " overlaps the engine's data; choose a directory of the application";
   if (!state.empty() && overlaps(real, state))
     co_return subject + " overlaps droverd's data in " + state;
-  if (!docker::isDataSource(real)) co_return subject + " holds no data";
+  for (const auto& [id, target] : site.context.store.list(targetKind)) {
+    if (overlapsTarget(directory, target))
+      co_return subject + " overlaps backup target " + target.name +
+          "; choose a directory beside it";
+  }
+  // A path such as /etc/letsencrypt is never selected by `all`, but can be named.
+  if (docker::isSystemPath(real) ? real == "/etc" || real == "/tmp" : !mayHoldUserData(real))
+    co_return subject + " belongs to the system; choose a directory of the application";
   if (located.exists && !located.isDirectory)
     co_return subject + " is a file; protect its directory with \"docker drover volume add " +
         directoryName(site, std::filesystem::path(directory.path).parent_path()) + "\"";
@@ -105,6 +112,15 @@ base::Task<> recordPlace(Site& site, std::string id, HostDirectory directory) {
 }
 
 }  // namespace
+
+bool overlapsTarget(const HostDirectory& directory, const Target& target) {
+  return target.isDirectory() &&
+         (overlaps(directory.path, target.url) || overlaps(directory.realPath, target.url));
+}
+
+bool isUnmounted(const std::string& lossReason) {
+  return lossReason.find(" was on the file system at ") != lossReason.npos;
+}
 
 std::string directoryName(const Site& site, const std::string& path) {
   return site.peers.nameOf(site.peers.self()) + ":" + path;

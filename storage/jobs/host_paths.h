@@ -6,6 +6,7 @@
 #include <optional>
 #include <string>
 
+#include "storage/model/target.h"
 #include "storage/worker/site.h"
 
 namespace storage {
@@ -40,5 +41,9 @@ base::Task<> acceptPath(Site& site, Volume volume, bool mayFollowLinks);
 // Returns the argument of drover-volume that names what a restore leaves alone. Throws unless
 // `writer` has mounted the protected directory itself.
 base::Task<std::string> sparedByRestore(Site& site, Volume volume, Worker writer);
+// Whether the reason of a loss says that the path is on another file system.
+bool isUnmounted(const std::string& lossReason);
+// A restore of such a directory would roll back the backups of all volumes.
+bool overlapsTarget(const HostDirectory& directory, const Target& target);
 
 }  // namespace storage

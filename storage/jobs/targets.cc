@@ -5,6 +5,7 @@
 #include <array>
 
 #include "base/digest.h"
+#include "storage/jobs/host_paths.h"
 
 namespace storage {
 namespace {
@@ -97,6 +98,12 @@ base::Task<api::AddedBackupTarget> addTarget(Site& site, api::NewBackupTarget re
   if (!isPlainName(target.name))
     throw base::ApiError(400, "a target's name consists of letters, digits, '_', '.' and '-'");
   idToReplace(site, target);
+  for (const auto& [id, each] : site.volumes.all()) {
+    if (each.isDirectory() && !each.removed && overlapsTarget(each.directory, target))
+      throw base::ApiError(
+          409, "the target overlaps " + each.name +
+                   ", whose restore would roll back all backups; choose a directory beside it");
+  }
   const bool isFirst = site.context.store.list(targetKind).empty();
   std::string error;
   try {

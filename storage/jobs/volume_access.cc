@@ -62,6 +62,15 @@ allowlist::Verdict judgeDefinition(const Volume& volume, const allowlist::Rules&
   return allowlist::judgeVolume(inspection.endObject().text(), rules);
 }
 
+base::Task<bool> mayBeOfMember(Site& site, std::string container) {
+  catalog::ProtectedObjects* objects = site.context.restrictions.protectedObjects;
+  if (!objects || !site.context.restrictions.hasDeployers) co_return false;
+  const allowlist::Reference reference{allowlist::Reference::Kind::container, std::move(container),
+                                       ""};
+  const std::string why = co_await objects->whyProtected(reference);
+  co_return why.empty();
+}
+
 base::Task<> requireUnprotectedVolume(Site& site, std::string reference) {
   using Kind = allowlist::Reference::Kind;
   const catalog::Restrictions& restrictions = site.context.restrictions;

@@ -22,5 +22,7 @@ std::vector<allowlist::Reference> containersAt(const Site& site, const Volume& v
 // Throws base::ApiError with status 403 if the volume is protected, or a container that uses it.
 // `reference` is a name or an ID, and may mean a removed volume that still has snapshots.
 base::Task<> requireUnprotectedVolume(Site& site, std::string reference);
+// Whether the environment has members, and the container is not protected from them.
+base::Task<bool> mayBeOfMember(Site& site, std::string container);
 
 }  // namespace storage

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "clients/cli/installer.h"
 #include "storage/model/bind_mounts.h"
 
 namespace storage {
@@ -20,11 +21,13 @@ value() {
 )sh";
 
 struct Preset {
-  const char *login, *dump, *ready, *load, *example;
+  const char *login, *dump, *ready, *load;
+  const char* manualLoad = load;  // for users, who see its messages
 };
 
 // An image's setup runs a server that listens only on a socket. A new server already has the role
-// that loads the dump, so the errors of dropping and creating that role are expected.
+// that loads the dump, so the errors of dropping and creating that role are expected. Later
+// errors end the load, or psql would append the rows to a database that it could not drop.
 constexpr Preset postgresPreset{
     R"sh(
 PGUSER=$(value POSTGRES_USER PGUSER) PGPASSWORD=$(value POSTGRES_PASSWORD PGPASSWORD)
@@ -36,7 +39,7 @@ export PGUSER="${PGUSER:-postgres}" PGPASSWORD
 errors=$(psql --no-password --no-psqlrc --set=VERBOSITY=verbose postgres 2>&1 >/dev/null) || exit
 ! printf '%s\n' "$errors" | grep -E ':  [0-9A-Z]{5}: ' | grep -qvE ':  (0[01]...|42710|55006|2BP01): '
 )sh",
-    R"sh(sh -c 'psql -U "${POSTGRES_USER:-postgres}" postgres')sh"};
+    R"sh(sed '1,/^.connect /s/^.connect /\\set ON_ERROR_STOP on &/' | psql --no-password --quiet postgres)sh"};
 
 // The system databases are left out, because they do not load into another version.
 constexpr Preset mysqlPreset{
@@ -63,8 +66,7 @@ exec "$dumper" --host=localhost --user="$user" $gtid --single-transaction --rout
   --hex-blob --no-tablespaces --max-allowed-packet=1G --databases -- "$@"
 )sh",
     R"sh(exec "$admin" --host=127.0.0.1 --user="$user" ping)sh",
-    R"sh(exec "$client" --host=localhost --user="$user" --binary-mode --max-allowed-packet=1G)sh",
-    R"sh(sh -c 'MYSQL_PWD="${MARIADB_ROOT_PASSWORD:-$MYSQL_ROOT_PASSWORD}" $(command -v mariadb || echo mysql) -u root')sh"};
+    R"sh(exec "$client" --host=localhost --user="$user" --binary-mode --max-allowed-packet=1G)sh"};
 
 // The server of the image's setup listens only on 127.0.0.1.
 constexpr Preset mongodbPreset{
@@ -79,7 +81,7 @@ END
 )sh",
     "tool mongodump --archive",
     "tool mongodump --host=127.0.0.2 --db=admin --collection=system.version --archive",
-    "tool mongorestore --archive --drop --stopOnError", "mongorestore --archive --drop"};
+    "tool mongorestore --archive --drop --stopOnError"};
 
 const Preset* presetNamed(const std::string& name) {
   if (name.empty()) return nullptr;
@@ -103,6 +105,11 @@ exec /bin/sh -c "$1")sh",
           "sh", command[2]};
 }
 
+// A project must not get the dumps of a container or a service that has none.
+std::string folderOf(const std::string& project) {
+  return project == "containers" || project == "services" ? project + "+" : project;
+}
+
 }  // namespace
 
 std::string dumpNameOf(const labels::Labels& container, const std::string& containerName) {
@@ -114,12 +121,12 @@ std::string dumpNameOf(const labels::Labels& container, const std::string& conta
   if (!service.empty()) {
     if (!project.empty() && service.starts_with(project + "_"))
       service.erase(0, project.size() + 1);
-    return (project.empty() ? "services" : project) + "/" + service + ".dump";
+    return (project.empty() ? "services" : folderOf(project)) + "/" + service + ".dump";
   }
   project = label("com.docker.compose.project");
   service = label("com.docker.compose.service");
   if (project.empty() || service.empty()) return "containers/" + containerName + ".dump";
-  return project + "/" + service + ".dump";
+  return folderOf(project) + "/" + service + ".dump";
 }
 
 labels::Labels dumpLabelsOf(const labels::Labels& container) {
@@ -150,8 +157,11 @@ std::vector<std::string> loadCommand(const labels::Dump& dump) {
 
 std::string loadExample(const Volume& dump) {
   const Preset* preset = presetNamed(dump.dumpPreset);
-  return "docker drover volume export " + (dump.removed ? dump.id : dump.name) +
-         " | docker exec -i CONTAINER " + (preset ? preset->example : "COMMAND");
+  const std::string start = "docker drover volume export " + (dump.removed ? dump.id : dump.name) +
+                            " | docker exec -i CONTAINER ";
+  if (!preset) return start + "COMMAND";
+  return start + "sh -c " +
+         cli::shellQuoted(std::string(readVariable) + preset->login + preset->manualLoad);
 }
 
 std::string MarkedStream::push(std::string bytes) {

@@ -55,7 +55,8 @@ std::optional<LossCause> causeOfLoss(const Volume& volume, const VolumeStatus& s
     return causeOfOtherDirectory(volume, status, facts);
   if (wasEmptied(volume, status, facts)) return LossCause::emptied;
   const bool isRestoring = volume.restore && volume.restore->phase != Restore::Phase::stopping;
-  if (volume.isDirectory() && facts.isEmpty && status.hasFiles && !isRestoring)
+  // A pool of disks or a network share looks the same when its storage is missing.
+  if (volume.isDirectory() && !facts.isStable && facts.isEmpty && status.hasFiles && !isRestoring)
     return LossCause::empty;
   return std::nullopt;
 }

@@ -86,6 +86,8 @@ struct Site {
   Meetings meetings;
   Pauses pauses;
   Reports reports;
+  // When each directory was last found on another file system than its own, by ID.
+  std::map<std::string, int64_t> unmountedAt;
 };
 
 }  // namespace storage

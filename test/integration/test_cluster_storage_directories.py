@@ -168,7 +168,8 @@ def test_paths_that_can_have_no_snapshots_are_refused(site, folder):
     (folder / "file").touch()
 
     def refusal(source, policy=SELECTS):
-        done = site.via.cli("create", "-v", f"{source}:/data", *labels({"node": node.name, **policy}), "busybox", "true")
+        options = labels({"node": node.name, **policy})
+        done = site.via.cli("create", "-v", f"{source}:/data", *options, "busybox", "true")
         assert done.returncode != 0
         return done.stderr.decode()
 
@@ -183,7 +184,7 @@ def test_paths_that_can_have_no_snapshots_are_refused(site, folder):
 
 def test_the_list_shows_all_data_and_the_command_that_protects_it(site, folder):
     named = site.name("named")
-    app = Bound(site, folder, {}, f"-v{named}:/named", "-v/anonymous", "-v/etc/passwd:/passwd", "-v/usr/share:/share:ro")
+    app = Bound(site, folder, {}, f"-v{named}:/named", "-v/anonymous", "-v/etc/passwd:/passwd", "-v/usr/share:/s:ro")
     app.sh("for each in data named anonymous; do echo $each >/$each/file; done")
     found = eventually(lambda: len(inventory(site)) == 3 and inventory(site), "three kinds of data")
     assert {each["Kind"] for each in found.values()} == {"directory", "volume", "anonymous"}
@@ -232,3 +233,98 @@ def test_a_drill_and_a_cluster_restore_bring_a_directory_back(site, lab, folder,
     site.drover("backup", "restore-cluster", target.url, "--key-file=-", input=key.encode())
     assert tree(folder) == before and state(site.nodes[-1], app.container) == "running"
     assert app.status()["Policy"] == {"io.drover.backup.target": "offsite"}
+
+
+def test_a_cluster_restore_brings_back_a_directory_and_those_inside_it(site, lab, folder, tmp_path):
+    target = Directory(lab, tmp_path)
+    key = site.drover("backup", "target", "add", "offsite", target.url)
+    folders = [folder, folder / "uploads", folder / "uploads/2026", folder / "db"]
+    for each in folders:
+        each.mkdir(exist_ok=True)
+        (each / "file").write_text("old")
+        (each / "deleted").touch()
+    for each in folders:
+        name = f"{site.nodes[-1].name}:{each}"
+        (each / "file").write_text(each.name)
+        (each / "deleted").unlink()
+        site.drover("volume", "add", name, "--label=backup.target=offsite")
+        Volume(site, name).snapshot("--backup")
+    before = tree(folder)
+
+    site.destroy()
+    shutil.rmtree(folder.parent)
+    site.drover("backup", "restore-cluster", target.url, "--key-file=-", input=key.encode())
+    assert tree(folder) == before
+
+
+def test_an_application_may_empty_its_directory(site, folder):
+    (folder / "job").touch()
+    app = Bound(site, folder)
+    first = app.snapshot()
+    app.sh("rm /data/job")
+    assert app.ids() == [first] and app.snapshot() != first
+
+
+def test_adding_a_directory_again_keeps_its_schedule(site, folder):
+    app = Bound(site, folder, {"snapshot.paths": "/data", "snapshot.schedule": "1h"})
+    app.awaits(bool, "the directory's object")
+    site.drover("volume", "add", f"{app.name}/")
+    site.drover("volume", "add", app.name, "--label=snapshot.keep=last=3")
+    assert app.status()["Policy"]["io.drover.snapshot.schedule"] == "1h"
+
+
+def test_a_restore_keeps_excluded_files_where_the_snapshot_has_a_link(site, folder):
+    (folder / "media").symlink_to("elsewhere")
+    app = Bound(site, folder, {"snapshot.paths": "/data", "snapshot.exclude": "*.mkv", "snapshot.schedule": "off"})
+    app.snapshot()
+    app.sh("rm /data/media; mkdir /data/media; echo film >/data/media/a.mkv")
+    app.do("restore", "--force")
+    assert (folder / "media").is_symlink() and (folder / "media.excluded-1/a.mkv").read_text() == "film\n"
+
+
+def test_a_directory_and_a_backup_target_do_not_overlap(site, folder):
+    node = site.nodes[-1].name
+    for each in ("one/backups", "two/backups"):
+        (folder / each).mkdir(parents=True)
+    site.drover("backup", "target", "add", "offsite", f"{folder}/one/backups")
+    assert "overlaps backup target" in plugin.error(site.via, "volume", "add", f"{node}:{folder}/one")
+    site.drover("volume", "add", f"{node}:{folder}/two")
+    assert "overlaps" in plugin.error(site.via, "backup", "target", "add", "other", f"{folder}/two/backups")
+
+
+def test_a_second_container_does_not_replace_the_policy(site, folder):
+    site.form(*access.ACCESS_ARGS)
+    site.broken = True
+    app = Bound(site, folder, {"snapshot.paths": "/data", "snapshot.schedule": "1h"}, "-v/usr/share:/share:ro")
+    access.allow(site.via, "default", f"bind={folder}")
+    member = plugin.with_plugin(access.account(site.via, "ci", "member"))
+    policy = app.awaits(bool, "the directory's object")["Policy"]
+    other = {"node": site.nodes[-1].name, "snapshot.paths": "/data", "snapshot.keep": "last=1"}
+    member.docker("run", "-d", "--init", f"-v{folder}:/data", *labels(other), "busybox", "sleep", "1d")
+    status = app.awaits(lambda status: "do not apply" in str(status["Warnings"]), "the warning")
+    assert status["Policy"] == policy
+
+
+def test_a_disk_that_is_back_counts_only_after_its_writers_have_restarted(site, folder):
+    node, disk, image = site.nodes[-1], folder.parent, folder.parent.with_name("disk.img")
+    folder.rmdir()
+    subprocess.run(["mkfs.ext4", "-q", image, "64M"], check=True, capture_output=True)
+    on_host(node, "mount", "-o", "loop", image, disk)
+    try:
+        app = Bound(site, folder, script="touch /data/setup; exec sleep 1d")
+        app.snapshot()
+        site.docker("stop", app.container)
+        on_host(node, "busybox", "umount", "-l", disk)
+        site.docker("start", app.container)
+        assert "was on the file system" in app.refuses("snapshot")
+        on_host(node, "mount", "-o", "loop", image, disk)
+        assert "restart its containers" in app.refuses("snapshot")
+
+        def restarts():
+            site.docker("restart", app.container)
+            return plugin.run(site.via, "volume", "snapshot", app.name, status=None)[0]
+
+        eventually(restarts, "a snapshot")
+        site.docker("rm", "--force", app.container)
+    finally:
+        on_host(node, "busybox", "umount", "-l", disk)

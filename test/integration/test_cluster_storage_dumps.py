@@ -28,6 +28,13 @@ def dump_of(site, container):
     return dump
 
 
+def load_of(site, dump):
+    """Returns the command that the plugin suggests for loading the dump, and the dump."""
+    hint = plugin.run(site.via, "volume", "snapshots", dump.name)[1]
+    exported = plugin.with_plugin(site.via.api).cli("drover", "volume", "export", dump.name).stdout
+    return shlex.split(hint.partition("CONTAINER ")[2]), exported
+
+
 @pytest.mark.parametrize("server", [databases.POSTGRES, databases.MARIADB, databases.MYSQL, databases.MONGODB],
                          ids=lambda server: server.preset)  # fmt: skip
 def test_a_dump_loads_into_a_new_server_and_passes_a_drill(site, lab, tmp_path, server):
@@ -42,13 +49,26 @@ def test_a_dump_loads_into_a_new_server_and_passes_a_drill(site, lab, tmp_path, 
     assert "works on backup" in dump.do("verify", "--drill") and dump.status()["LastVerifiedRestore"]
 
     server.run(site, new)
-    hint = plugin.run(site.via, "volume", "snapshots", dump.name)[1]
-    load = shlex.split(hint.partition("CONTAINER ")[2])
-    exported = plugin.with_plugin(site.via.api).cli("drover", "volume", "export", dump.name).stdout
+    load, exported = load_of(site, dump)
     # The official image of PostgreSQL needs no password on its socket.
     site.docker("exec", "-i", f"--env=PGPASSWORD={databases.PASSWORD}", new, *load, input=exported)
     assert rows and site.docker("exec", new, "sh", "-c", server.rows) == rows
     assert not any("hunter2" in each.log() for each in site.nodes)
+
+
+def test_a_load_fails_rather_than_append_to_a_database_in_use(site):
+    name, server = site.name("db"), databases.POSTGRES
+    server.run(site, name, *labels({"snapshot.dump": "postgres", **BY_HAND}))
+    site.docker("exec", name, "sh", "-c", server.fill)
+    rows, dump = site.docker("exec", name, "sh", "-c", server.rows), dump_of(site, name)
+    dump.snapshot()
+    login = ("exec", f"--env=PGPASSWORD={databases.PASSWORD}")
+    site.docker(*login, "-d", name, "psql", "-U", "shop", "shop", "-c", "SELECT pg_sleep(600)")
+    sleepers = "SELECT count(*) FROM pg_stat_activity WHERE wait_event = 'PgSleep'"
+    eventually(lambda: site.docker(*login, name, "psql", "-U", "shop", "-Atc", sleepers) == "1", "the session")
+    load, exported = load_of(site, dump)
+    assert site.via.cli(*login, "-i", name, *load, input=exported).returncode != 0
+    assert site.docker("exec", name, "sh", "-c", server.rows) == rows
 
 
 def test_a_preset_reads_a_password_file_and_reports_a_wrong_one_to_admins(site, tmp_path):
@@ -131,5 +151,6 @@ def test_a_cluster_restore_names_the_dump_to_load(site, lab, tmp_path):
     site.docker("exec", dump.container, "sh", "-c", "echo orders >/rows")
     taken = dump.snapshot("--backup")
     site.destroy()
-    warnings = plugin.run(site.via, "backup", "restore-cluster", target.url, "--key-file=-", input=key.encode(), timeout=120)[1]
+    warnings = plugin.run(site.via, "backup", "restore-cluster", target.url, "--key-file=-", input=key.encode(),
+                          timeout=120)[1]  # fmt: skip
     assert f"volume export {dump.name}@{taken}" in warnings and dump.do("export", at=taken) == "orders"

@@ -20,3 +20,9 @@ Test(dump, a_truncated_stream_is_not_complete) {
     cr_expect_not(stream.isComplete(), "%zu", size);
   }
 }
+
+Test(dump, a_project_cannot_take_the_name_of_a_plain_container) {
+  const labels::Labels project{{"com.docker.compose.project", "containers"},
+                               {"com.docker.compose.service", "vault"}};
+  cr_expect(storage::dumpNameOf(project, "containers-vault-1") != storage::dumpNameOf({}, "vault"));
+}

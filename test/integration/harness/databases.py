@@ -58,8 +58,8 @@ class Server:
         if not node.has_image(self.image):
             self.build(node, self.image)
         variables = [f"--env={key}={value}" for key, value in self.environment.items()]
-        site.docker("run", "-d", "--init", f"--name={name}", f"--label=io.drover.node={node.name}", *variables, *options,
-                    self.image, "sh", "-c", self.script, timeout=120)  # fmt: skip
+        site.docker("run", "-d", "--init", f"--name={name}", f"--label=io.drover.node={node.name}", *variables,
+                    *options, self.image, "sh", "-c", self.script, timeout=120)  # fmt: skip
         self.await_ready(site, name)
 
     def await_ready(self, site, name: str) -> None:
