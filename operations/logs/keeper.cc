@@ -13,11 +13,12 @@ namespace {
 // The engine keeps sending a log whose container is gone, once it has opened the files. A removal
 // therefore waits longer only for the first bytes.
 constexpr base::milliseconds awaitEndFor(250), awaitBeginFor(2'000), readFor(30'000);
+constexpr const char* projectLabel = "com.docker.compose.project";
 constexpr size_t maxLabelBytes = 4096, maxLabelValue = 256;
 
 bool isKept(const catalog::ContainerFacts& facts) {
   return !facts.names.empty() && (catalog::findLabel(facts.labels, "com.docker.swarm.task.id") ||
-                                  catalog::findLabel(facts.labels, "com.docker.compose.project"));
+                                  catalog::findLabel(facts.labels, projectLabel));
 }
 
 // Docker's own come first, because they say what the container belonged to.
@@ -41,7 +42,30 @@ std::map<std::string, std::string> keptLabels(const catalog::LabelList& all) {
 
 Keeper::Keeper(catalog::Context& context, Store& store)
     : context_(context), store_(store), tasks_(base::tellFaults(context.log, "kept logs")) {
-  if (store.isOn()) context.local.beforeRemovals(std::bind_front(&Keeper::beforeRemoval, this));
+  if (!store.isOn()) return;
+  context.local.beforeRemovals(std::bind_front(&Keeper::beforeRemoval, this));
+  context.feed.on(catalog::containerKind,
+                  {[this](const auto& record) {
+                     const std::string* project =
+                         catalog::findLabel(record.value.labels, projectLabel);
+                     catalog::ProtectedObjects* objects = context_.restrictions.protectedObjects;
+                     if (project && objects && context_.restrictions.hasNonAdmins &&
+                         (catalog::findLabel(record.value.labels, "io.drover.protected") ||
+                          objects->isPrivileged(record.name)))
+                       privileged_[record.name] = *project;
+                   },
+                   [this](const cluster::NodeId&, const std::string& id) {
+                     if (const auto gone = privileged_.extract(id)) noteProtected(gone.mapped());
+                   }});
+}
+
+// After an hour, members have been able to read the live logs of the project's other containers.
+void Keeper::noteProtected(const std::string& project) {
+  constexpr int64_t rememberSeconds = 3600;
+  const int64_t now = base::unixTime();
+  std::erase_if(protectedAt_,
+                [now](const auto& each) { return each.second < now - rememberSeconds; });
+  protectedAt_[project] = now;
 }
 
 base::Task<> Keeper::beforeRemoval(std::string object) {
@@ -68,13 +92,17 @@ base::Task<> Keeper::beforeRemoval(std::string object) {
 }
 
 // Without members, nothing is examined, and the log stays with the admins.
-base::Task<std::string> Keeper::memberEnvironmentOf(std::string id) {
+base::Task<std::string> Keeper::memberEnvironmentOf(KeptLog log) {
   catalog::ProtectedObjects* objects = context_.restrictions.protectedObjects;
   if (!objects || !context_.restrictions.hasNonAdmins) co_return std::string();
-  const allowlist::Reference container{allowlist::Reference::Kind::container, std::move(id), ""};
+  const allowlist::Reference container{allowlist::Reference::Kind::container, log.id, ""};
+  const std::string project = log.labels[projectLabel];
   try {
     const std::string why = co_await objects->whyProtected(container);
-    if (why.empty()) co_return cluster::ownEnvironmentName(context_.agent);
+    if (!why.empty() && !project.empty()) noteProtected(project);
+    const bool wasProtected =
+        protectedAt_.contains(project) && protectedAt_[project] >= log.createdAt;
+    if (why.empty() && !wasProtected) co_return cluster::ownEnvironmentName(context_.agent);
   } catch (const base::ApiError& error) {
     context_.log.debug("cannot tell whether a log is protected", {{"reason", error.what()}});
   }
@@ -100,7 +128,7 @@ base::Task<> Keeper::readLog(std::string id, std::shared_ptr<Reading> reading) {
 
 base::Task<> Keeper::keep(KeptLog log, std::shared_ptr<Reading> reading) {
   const base::ScopeGuard forget([this, id = log.id] { readings_.erase(id); });
-  log.environment = co_await memberEnvironmentOf(log.id);
+  log.environment = co_await memberEnvironmentOf(log);
   std::string error;
   {
     base::Timer deadline(context_.loop);

@@ -25,11 +25,17 @@ class Keeper {
   base::Task<> beforeRemoval(std::string object);
   base::Task<> keep(KeptLog log, std::shared_ptr<Reading> reading);
   base::Task<> readLog(std::string id, std::shared_ptr<Reading> reading);
-  base::Task<std::string> memberEnvironmentOf(std::string id);
+  base::Task<std::string> memberEnvironmentOf(KeptLog log);
+  void noteProtected(const std::string& project);
 
   catalog::Context& context_;
   Store& store_;
   std::map<std::string, std::shared_ptr<Reading>> readings_;  // by the container's ID
+  // A Compose project is protected while one of its containers is, and Compose removes them one by
+  // one. These have the project of each privileged container, and when a project was last
+  // protected.
+  std::map<std::string, std::string> privileged_;
+  std::map<std::string, int64_t> protectedAt_;
   base::Scope tasks_;
 };
 

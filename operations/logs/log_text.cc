@@ -3,7 +3,6 @@
 #include <re2/re2.h>
 
 #include <algorithm>
-#include <deque>
 
 #include "base/api_error.h"
 #include "base/rfc3339.h"
@@ -22,6 +21,13 @@ LogLine lineOf(std::string_view line) {
 std::string_view lineAt(std::string_view text, size_t begin) {
   const size_t end = text.find('\n', begin);
   return text.substr(begin, end == text.npos ? end : end + 1 - begin);
+}
+
+std::string_view lastLines(std::string_view text, uint64_t count) {
+  if (count >= text.size()) return text;
+  size_t begin = text.size();
+  for (; count > 0 && begin > 1; count--) begin = text.rfind('\n', begin - 2) + 1;
+  return text.substr(begin);
 }
 
 }  // namespace
@@ -77,8 +83,8 @@ LogPattern::LogPattern(const std::string& expression) {
   options.set_never_capture(true);
   expression_ = std::make_shared<const RE2>("(?m)" + expression, options);
   if (!expression_->ok())
-    throw base::ApiError(
-        400, "the pattern of grep is not a regular expression: " + expression_->error());
+    throw base::ApiError(400, "the pattern of grep is not a regular expression: " +
+                                  RE2(expression, options).error());
   isAnchored_ = expression.find_first_of("^$") != expression.npos ||
                 expression.find("\\A") != expression.npos ||
                 expression.find("\\z") != expression.npos;
@@ -105,18 +111,16 @@ size_t LogPattern::skip(std::string_view text, size_t from) const {
 std::string selectLines(std::string_view text, const LineSelection& selection) {
   constexpr size_t wholeSeconds = 19;
   const std::string since = base::timeText(selection.since).substr(0, wholeSeconds);
-  std::deque<std::string_view> selected;
+  text = lastLines(text, selection.tail);
+  std::string lines;
   for (size_t at = 0; (at = selection.pattern.skip(text, at)) < text.size();) {
     const std::string_view whole = lineAt(text, at);
     const LogLine line = lineOf(whole);
     at += whole.size();
     if ((line.isStderr ? selection.hasStderr : selection.hasStdout) && line.time >= since &&
         selection.pattern.matches(line.message))
-      selected.push_back(whole);
-    if (selected.size() > selection.tail) selected.pop_front();
+      lines.append(whole);
   }
-  std::string lines;
-  for (const std::string_view each : selected) lines.append(each);
   return lines;
 }
 

@@ -67,7 +67,7 @@ struct LineSelection {
   LogPattern pattern;
   bool hasStdout = true, hasStderr = true;
   int64_t since = 0;           // seconds since 1970
-  uint64_t tail = UINT64_MAX;  // applies to the lines that pass the rest
+  uint64_t tail = UINT64_MAX;  // applies before the rest, as in the engine
 };
 std::string selectLines(std::string_view text, const LineSelection& selection);
 

@@ -76,8 +76,8 @@ def test_a_flood_keeps_its_last_lines_and_displaces_no_other_service(site, up):
     site.form("--kept-logs-size=3MiB")
     site.broken = True
     node = site.nodes[-1]
-    site.docker("run", "--name=quiet", "--label=com.docker.compose.project=quiet", f"--label=io.drover.node={node.name}",
-                "busybox", "echo", "rare")  # fmt: skip
+    site.docker("run", "--name=quiet", "--label=com.docker.compose.project=quiet",
+                f"--label=io.drover.node={node.name}", "busybox", "echo", "rare")  # fmt: skip
     site.docker("rm", "quiet")
     for number in range(4):
         project = up(f"head -c 30000000 /dev/urandom | base64 -w 4000; echo last {number}")
@@ -99,3 +99,16 @@ def test_members_read_only_the_logs_that_they_could_read_live(site):
     eventually(lambda: len(previous(site, "--grep=text")) == 2, "both logs")
     shown = member.docker("drover", "logs", "--previous")
     assert "open text" in shown and "closed" not in shown
+
+
+def test_a_project_stays_protected_while_compose_removes_it(site):
+    site.form(*access.ACCESS_ARGS)
+    site.broken = True
+    project = "--label=com.docker.compose.project=bank"
+    site.docker("run", "--name=db", project, "busybox", "echo", "password")
+    site.docker("run", "--name=web", project, "--volume=/etc:/host:ro", "busybox", "echo", "ready")
+    member = plugin.with_plugin(access.account(site.via, "ci", "member"))
+    for name in ("web", "db"):
+        site.docker("rm", name)
+    assert previous(site, "--stack=bank") == [("stdout", "password")]
+    assert b"password" not in member.cli("drover", "logs", "--previous").stdout

@@ -65,7 +65,8 @@ Test(log_text, lines_are_selected_by_their_message) {
   cr_expect(found({logs::LogPattern("1970")}).empty());
   cr_expect(found({.pattern = logs::LogPattern(""), .hasStdout = false}) == "!an error\n");
   cr_expect(found({.pattern = logs::LogPattern(""), .since = 9}) == "!an error\nfine\n");
-  cr_expect(found({.pattern = logs::LogPattern("error"), .tail = 1}) == "!an error\n");
+  cr_expect(found({.pattern = logs::LogPattern("error"), .tail = 2}) == "!an error\n");
+  cr_expect(found({.pattern = logs::LogPattern("error"), .tail = 1}).empty());
 }
 
 Test(log_text, a_bad_pattern_is_refused) {
