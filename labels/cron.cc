@@ -99,6 +99,13 @@ CronJob completedJob(const std::string& name, CronDraft draft) {
   if (!job.command.empty() && job.swarmReplicas > 0)
     throw Problem{prefix + "command", 0,
                   "cannot be combined with swarm.cronjob.enable; give the job a name", ""};
+  const std::string& text = job.scheduleText;
+  const bool isInterval =
+      text.starts_with("@every") || (text[0] != '@' && text.find_first_of(" \t") == text.npos);
+  if (draft.zone && isInterval && job.schedule.isOn())
+    throw Problem{prefix + "timezone", 0,
+                  "has no effect on an interval; use cron fields, or a schedule such as @daily",
+                  ""};
   if (draft.zone) job.schedule.zone = *draft.zone;
   return std::move(job);
 }

@@ -13,7 +13,9 @@ constexpr int64_t onTimeSeconds = 10, clockCorrectionSeconds = 3600;
 std::optional<Clock> decodeClock(std::string_view json) {
   const auto isTime = [](int64_t time) { return time >= 0 && time <= int64_t{1} << 33; };
   try {
-    Clock clock = base::decodeJson<Clock>(base::parseJson(json));
+    const rapidjson::Document stored = base::parseJson(json);
+    if (!stored.IsObject()) return std::nullopt;
+    Clock clock = base::decodeJson<Clock>(stored);
     if (!isTime(clock.through) || !std::ranges::all_of(clock.due, isTime, &DueRun::time))
       return std::nullopt;
     return clock;

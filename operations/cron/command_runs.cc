@@ -14,20 +14,34 @@ constexpr const char* startRoute = "/drover/v1/cron/start";
 constexpr const char* runVariable = "DROVER_CRON_RUN=";
 constexpr milliseconds execPoll(250), engineAwayFor(120'000), stopWithin(20'000);
 
-// The engine cannot stop a command. This script finds its processes by their environment.
+// The engine cannot stop a command. This script finds its processes by their environment, and those
+// of another user or with another environment by their parent or their session.
 constexpr const char* stopScript = R"sh(
-signal() {
-  found=
-  for process in /proc/[0-9]*; do
-    while read -r line || [ -n "$line" ]; do
-      case $line in *"$1"*) kill "-$2" "${process#/proc/}" && found=yes ;; esac
-    done <"$process/environ"
-  done 2>/dev/null
-  [ -n "$found" ]
+mark=$1 pids=' '
+belongs() {
+  read -r stat <"/proc/$1/stat" || return
+  set -- "$1" ${stat##*) }
+  case $pids in *" $3 "* | *" $5 "*) return 0 ;; esac
+  while read -r line || [ -n "$line" ]; do
+    case $line in *"$mark"*) return 0 ;; esac
+  done <"/proc/$1/environ"
+  return 1
 }
-signal "$1" TERM
-for second in 1 2 3 4 5 6 7 8 9 10; do signal "$1" 0 || exit 0; sleep 1; done
-signal "$1" KILL
+signal() {
+  before= found=
+  until [ "$before" = "$pids" ]; do
+    before=$pids
+    for process in /proc/[0-9]*; do
+      pid=${process#/proc/}
+      case $pids in *" $pid "*) ;; *) belongs "$pid" && pids="$pids$pid " ;; esac
+    done
+  done
+  for pid in $pids; do kill "-$1" "$pid" && found=yes; done
+  [ -n "$found" ]
+} 2>/dev/null
+signal TERM
+for second in 1 2 3 4 5 6 7 8 9 10; do signal 0 || exit 0; sleep 1; done
+signal KILL
 )sh";
 
 // The shell outlives its children, because a server that is process 1 may take the exit of an
@@ -221,6 +235,7 @@ base::Task<> CommandRuns::execute(Active& active) {
   Run& run = active.run;
   bool isUnderWay = false;
   if (run.exec.empty()) {
+    co_await jobs_.requireTrustedCommand(run.job, run.containerId);
     run.environment = co_await jobs_.memberEnvironmentOf(run.job);
     const Job* job = jobs_.find(run.job);
     if (!job || active.interruption) throw std::runtime_error("it had not started yet");

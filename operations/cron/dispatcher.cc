@@ -28,6 +28,9 @@ Dispatcher::Dispatcher(catalog::Context& context, Jobs& jobs, History& history,
           [this] {
             tried_.clear();
             fresh_.clear();
+            evaluated_.clear();
+            vanishedAt_.clear();
+            termBegan_.reset();
           }) {
   jobs.onChange([this] { controller_.wake(); });
   context.feed.onObject(clockKind.prefix, [this](const std::string&) { controller_.wake(); });
@@ -49,8 +52,11 @@ Clock Dispatcher::advance(Clock clock, int64_t now, std::vector<Run>& missed) {
   clock.through = through;
   std::map<std::string, int64_t> newest;
   for (const auto& [id, job] : jobs_.all()) {
+    int64_t after = through;
+    if (termBegan_ && job.service.empty() && !evaluated_.contains(id))
+      after = std::min(through, vanishedAt_.contains(id) ? vanishedAt_[id] : *termBegan_);
     const std::optional<int64_t> time =
-        lastDueTime(job.asked.schedule, std::max(through, job.since), now);
+        lastDueTime(job.asked.schedule, std::max(after, job.since), now);
     if (!time) continue;
     clock.through = now;
     if (!job.isStopped) clock.due.push_back({id, newest[id] = *time});
@@ -81,6 +87,14 @@ Clock Dispatcher::advance(Clock clock, int64_t now, std::vector<Run>& missed) {
   return clock;
 }
 
+void Dispatcher::noteEvaluated(std::set<std::string> jobs, int64_t through) {
+  for (const std::string& id : evaluated_) {
+    if (!jobs.contains(id)) vanishedAt_[id] = through;
+  }
+  std::erase_if(vanishedAt_, [&](const auto& each) { return jobs.contains(each.first); });
+  evaluated_ = std::move(jobs);
+}
+
 base::Task<> Dispatcher::reconcile() {
   if (jobs_.all().empty() || !context_.leadership.hasQuorum()) co_return;
   // A job whose container is not known yet would lose its time.
@@ -89,13 +103,19 @@ base::Task<> Dispatcher::reconcile() {
   const int64_t now = base::unixTime();
   Clock clock;
   std::vector<Run> missed;
+  std::set<std::string> seen;
   const auto change = [&](std::optional<Clock>& stored) {
     missed.clear();
+    seen.clear();
+    for (const auto& each : jobs_.all()) seen.insert(each.first);
     clock = advance(stored.value_or(Clock()), now, missed);
     return std::exchange(stored, clock).value_or(Clock()) != clock;
   };
   std::optional<Clock> known = context_.store.get(clockKind);
+  const int64_t began = doneThrough(known.value_or(Clock()), now);
   if (change(known)) co_await context_.store.update(clockKind, "", change, catalog::Wait::quorum);
+  termBegan_ = termBegan_.value_or(began);
+  noteEvaluated(std::move(seen), began);
   history_.save(missed);
   dispatch(clock);
   wakeForNext(std::max(now, clock.through));

@@ -16,8 +16,11 @@ std::string labelOf(const catalog::ContainerFacts& facts, const char* key) {
   return value ? *value : std::string();
 }
 
-// A container of `docker compose run` has the labels of its service.
+// A container of `docker compose run` has the labels of its service. One that has not started yet
+// counts if it replaces another, because a time can fall between the two.
 bool mayHaveJobs(const catalog::ContainerFacts& facts) {
+  if (facts.state == "created" && labelOf(facts, "com.docker.compose.replace").empty())
+    return false;
   return std::ranges::any_of(
              facts.labels,
              [](const auto& each) { return each.first.starts_with(labels::cronPrefix); }) &&
@@ -36,28 +39,47 @@ Jobs::Jobs(catalog::Context& context, services::ServiceDirectory& services)
     : context_(context), services_(services) {
   context.feed.on(catalog::containerKind,
                   {[this](const auto& record) {
-                     if (!mayHaveJobs(record.value) || record.value.state == "created") return;
-                     if (!containers_.contains(record.name)) {
+                     if (!mayHaveJobs(record.value)) return;
+                     const bool isNew = !containers_.contains(record.name);
+                     if (isNew) {
                        labels::Labels given = orchestrator::mapped(record.value.labels);
                        given.erase("swarm.cronjob.enable");
                        containers_[record.name] = labels::cronJobsOf(given).jobs;
                      }
                      changed();
+                     // A replacement can change a schedule, which a follower must notice too.
+                     if (isNew && record.value.state == "created") all();
                    },
                    [this](const cluster::NodeId&, const std::string& id) {
                      if (containers_.erase(id) > 0) changed();
                    }});
   services.onChange([this](const services::ServiceDirectory::Change& change) {
     if (change.before && change.before->spec == change.service->spec) return;
-    if ((change.service && mayMatter(*change.service)) ||
-        (change.before && mayMatter(*change.before)))
-      changed();
+    if ((!change.service || !mayMatter(*change.service)) &&
+        (!change.before || !mayMatter(*change.before)))
+      return;
+    forgetOtherSchedules(change.service);
+    changed();
   });
   context.feed.onMembership({[this](const cluster::Endpoint&) { changed(); },
                              [this] {
                                containers_.clear();
                                jobs_.clear();
                              }});
+}
+
+// A follower may not compute the jobs between two changes, and must still know when each schedule
+// began. Without a service, one was removed.
+void Jobs::forgetOtherSchedules(const services::Service* service) {
+  std::vector<labels::CronJob> asked;
+  if (service) asked = services::cronJobsOf(services::ServiceSpec(service->spec)).jobs;
+  std::erase_if(jobs_, [&](const auto& each) {
+    const Job& job = each.second;
+    if (!service) return !job.service.empty() && !services_.service(job.service).object;
+    return job.service == service->id && std::ranges::none_of(asked, [&](const auto& other) {
+             return other.name == job.asked.name && other.scheduleText == job.asked.scheduleText;
+           });
+  });
 }
 
 void Jobs::changed() {
@@ -179,8 +201,25 @@ std::vector<allowlist::Reference> Jobs::ownersOf(const Job& job) const {
   using Kind = allowlist::Reference::Kind;
   std::vector<allowlist::Reference> owners;
   if (!job.service.empty()) owners.push_back({Kind::service, job.service, ""});
+  // A task of an earlier revision can be protected although its service no longer is.
+  for (const auto& [id, task] : services_.tasksOf(job.service)) {
+    if (!task.container.empty() && isLive(task))
+      owners.push_back({Kind::container, task.container, ""});
+  }
   for (const std::string& each : job.containers) owners.push_back({Kind::container, each, ""});
   return owners;
+}
+
+base::Task<> Jobs::requireTrustedCommand(std::string id, std::string container) {
+  using Kind = allowlist::Reference::Kind;
+  catalog::ProtectedObjects* objects = context_.restrictions.protectedObjects;
+  const Job* job = find(id);
+  if (!objects || !context_.restrictions.hasDeployers || !job || job->service.empty()) co_return;
+  const allowlist::Reference service{Kind::service, job->service, ""};
+  const std::string why = co_await objects->whyProtected(service);
+  if (why.empty())
+    co_await catalog::requireUnprotected(context_.restrictions, Kind::container,
+                                         std::move(container));
 }
 
 base::Task<std::string> Jobs::memberEnvironmentOf(std::string id) {

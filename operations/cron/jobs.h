@@ -39,12 +39,15 @@ class Jobs {
   std::vector<const catalog::ContainerIndex::Entry*> containersOf(const Job& job) const;
   // Returns what decides whether members may use the job.
   std::vector<allowlist::Reference> ownersOf(const Job& job) const;
+  // Throws base::ApiError if the container is protected, but members can edit the job's service.
+  base::Task<> requireTrustedCommand(std::string id, std::string container);
   // Returns the value of Run::environment.
   base::Task<std::string> memberEnvironmentOf(std::string id);
 
   void onChange(std::function<void()> listener) { listeners_.push_back(std::move(listener)); }
 
  private:
+  void forgetOtherSchedules(const services::Service* service);
   void changed();
   void add(Job owner, const std::string& identity, const std::vector<labels::CronJob>& asked,
            const std::map<std::string, Job>& before);

@@ -173,6 +173,9 @@ base::Task<catalog::Content<>> Requests::output(const catalog::ApiRequest& reque
 
 base::Task<api::CronRun> Requests::runNow(const catalog::ApiRequest& request) {
   const Job job = co_await admit(request);
+  if (job.isStopped)
+    throw base::ApiError(
+        409, "stack " + job.group + " is stopped; start it with \"docker drover stack start\"");
   const std::optional<Run> active =
       job.isCommand() ? history_.latestOf(job.id).active : services_.activeRunOf(job);
   if (active && !job.asked.replaces)

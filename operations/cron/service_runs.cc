@@ -32,7 +32,7 @@ TaskOutcome outcomeOf(const services::Service& service,
                !restartOf(service.asked.restart, place, true)) {
       ended++;
       outcome.failed = &last;
-    } else if (isGlobal(service.asked.mode) && !isWanted(last)) {
+    } else if ((isGlobal(service.asked.mode) || isRunOnce(service, place)) && !isWanted(last)) {
       ended++;  // its node is lost
       outcome.failed = &last;
     }
@@ -129,7 +129,10 @@ void ServiceRuns::reconcile() {
     const services::Service& service = *services_.service(job.service).object;
     const TaskOutcome outcome = outcomeOf(service, currentTasks(service));
     if (outcome.hasEnded && outcome.failed) {
-      run = placed(endedRun(*run, state::failed, outcome.failed->error), outcome.failed);
+      const std::string& error = outcome.failed->error;
+      run = placed(
+          endedRun(*run, state::failed, error.empty() ? "its node was lost or drained" : error),
+          outcome.failed);
       if (outcome.failed->exitCode != 0) run->exitCode = outcome.failed->exitCode;
     } else if (outcome.hasEnded) {
       run = endedRun(*run, state::succeeded);
@@ -163,7 +166,7 @@ base::Task<std::string> ServiceRuns::outputOf(std::string id) {
     catalog::NodeReply reply;
     if (node && node->up)
       reply = co_await context_.nodeClient.get(
-          *node, "/containers/" + container + "/logs?stdout=1&stderr=1&tail=200");
+          *node, "/containers/" + container + "/logs?stdout=1&stderr=1&tail=1000");
     if (!reply.done) {
       appendOutput(output,
                    "(the log of container " + container.substr(0, 12) + " cannot be read)\n");

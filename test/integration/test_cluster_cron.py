@@ -103,7 +103,8 @@ def test_the_labels_of_swarm_cronjob_work_in_a_stack(site, tmp_path):
     site.broken = True
     given = {"swarm.cronjob.enable": "true", "swarm.cronjob.schedule": "*/3 * * * * *"}
     services = {"date": {"image": "busybox", "command": "echo tick",
-                         "deploy": {"replicas": 0, "labels": given, "restart_policy": {"condition": "none"}}}}  # fmt: skip
+                         "deploy": {"replicas": 0, "labels": given,
+                                    "restart_policy": {"condition": "none"}}}}  # fmt: skip
     stacks.write(tmp_path, {"compose.yml": json.dumps({"services": services})})
     stacks.deploy(site.via, "tools", "-c", tmp_path / "compose.yml")
     runs = await_runs(site, "tools_date", "succeeded", 2)
@@ -190,3 +191,98 @@ def test_members_cannot_use_the_job_of_a_protected_container(site):
     assert "secret" not in member.docker("drover", "cron", "ls", "--format=json")
     for command in ("run", "logs"):
         assert "is protected" in member.cli("drover", "cron", command, protected).stderr.decode()
+
+
+def test_a_timeout_stops_the_processes_of_another_user(site):
+    command = "env -i sleep 778 & su nobody -s /bin/sh -c 'sleep 777; true'; true"
+    name = container(site, {"schedule": "off", "timeout": "2s", "command": command})
+    assert "did not finish" in plugin.run(site.via, "cron", "run", name, status=1)[1]
+    eventually(lambda: "sleep 77" not in site.docker("exec", name, "ps"), "the end of the processes")
+
+
+def test_a_job_service_with_no_replicas_is_rejected(site):
+    done = site.via.cli(*SERVICE, "--mode=replicated-job", "--replicas=0", "--label=io.drover.cron.schedule=1h",
+                        "busybox", "true")  # fmt: skip
+    assert done.returncode != 0 and b"would run nothing" in done.stderr
+
+
+def test_a_stopped_stack_of_only_jobs_runs_none(site, tmp_path):
+    site.form(stacks.compose_option())
+    site.broken = True
+    job = {"image": "busybox", "command": "true",
+           "deploy": {"mode": "replicated-job", "labels": {"io.drover.cron.schedule": "@daily"}}}  # fmt: skip
+    stacks.write(tmp_path / "night", {"compose.yml": json.dumps({"services": {"job": job}})})
+    stacks.deploy(site.via, "night", "-c", tmp_path / "night/compose.yml")
+    site.drover("stack", "stop", "night")
+    assert plugin.rows(site.via, "cron", "ls")[0]["NextRunAt"] == ""
+    assert "is stopped" in plugin.error(site.via, "cron", "run", "night_job")
+    site.drover("stack", "start", "night")
+    site.drover("cron", "run", "night_job")
+
+
+def test_a_run_whose_node_is_lost_is_not_repeated(site):
+    site.broken = True
+    site.docker(*SERVICE, "--mode=replicated-job", "--name=long", "--label=io.drover.cron.schedule=off",
+                f"--constraint=node.hostname!={site.via.name}", "busybox", "sleep", "1d")  # fmt: skip
+    site.drover("cron", "run", "--detach", "long")
+    name = eventually(lambda: site.docker("ps", "--quiet") and history(site, "long")[0]["Node"], "the task")
+    site.cut(site.node(name))
+    await_runs(site, "long", "failed")
+    assert site.via.api.get("/tasks").json()[0]["DesiredState"] != "running"
+
+
+def test_a_time_between_two_containers_of_a_service_is_made_up(site, compose_v2, tmp_path):
+    container(site, {"schedule": OFTEN, "command": "true"})
+
+    def compose(version, *args):
+        service = {"image": "busybox", "init": True, "command": "sleep 1d", "environment": {"VERSION": version},
+                   "labels": {"io.drover.cron.schedule": schedule, "io.drover.cron.command": "true"}}  # fmt: skip
+        (tmp_path / "compose.yml").write_text(json.dumps({"services": {"web": service}}))
+        assert Project(compose_v2, site.via.api, "gap", tmp_path / "compose.yml").compose(*args).returncode == 0
+
+    due = time.time() + 20
+    schedule = time.strftime("%S %M %H * * *", time.gmtime(due))
+    compose("1", "up", "-d")
+    compose("2", "up", "--no-start")
+    time.sleep(max(due + 5 - time.time(), 0))
+    compose("2", "start")
+    await_runs(site, "gap_web", "succeeded")
+
+
+def test_a_members_command_does_not_run_in_an_earlier_protected_task(site, tmp_path):
+    site.form(*access.ACCESS_ARGS)
+    site.broken = True
+    site.docker(*SERVICE, "--name=old", f"--mount=type=bind,src={tmp_path},dst=/out", "--update-order=start-first",
+                "busybox", "sleep", "1d")  # fmt: skip
+    site.docker("service", "update", "--detach", "--mount-rm=/out", "--constraint-add=node.hostname==none", "old")
+    member = plugin.with_plugin(access.account(site.via, "ci", "member"))
+    member.docker("service", "update", "--detach", "--label-add=io.drover.cron.schedule=2s",
+                  "--label-add=io.drover.cron.command=touch /out/member", "old")  # fmt: skip
+    assert "is protected" in await_runs(site, "old", "failed")[0]["Error"]
+    assert not (tmp_path / "member").exists()
+
+
+def test_the_job_of_a_node_that_starts_late_is_made_up(site):
+    site.broken = True
+    container(site, {"schedule": OFTEN, "command": "true"}, f"--label=io.drover.node={site.nodes[0].name}")
+    due = time.time() + 25
+    job = {"schedule": time.strftime("%S %M %H * * *", time.gmtime(due)), "command": "true"}
+    late = container(site, job, f"--label=io.drover.node={site.nodes[2].name}")
+    for node in site.nodes:
+        site.kill(node)
+    for node in site.nodes[:2]:
+        node.start()
+    time.sleep(max(due + 5 - time.time(), 0))
+    site.nodes[2].start()
+    assert len(await_runs(site, late, "succeeded")) == 1
+
+
+def test_a_replaced_task_ends_before_the_next_one_starts(site, tmp_path):
+    script = "trap 'sleep 2; echo end >>/out/runs; exit' TERM; echo start >>/out/runs; sleep 1d & wait"
+    site.docker(*SERVICE, "--mode=replicated-job", "--name=slow", f"--mount=type=bind,src={tmp_path},dst=/out",
+                *labels({"cron.schedule": "off", "cron.overlap": "replace"}),
+                "busybox", "sh", "-c", script)  # fmt: skip
+    (runs := tmp_path / "runs").touch()
+    for expected in (["start"], ["start", "end", "start"]):
+        site.drover("cron", "run", "--detach", "slow")
+        eventually(lambda: runs.read_text().split() == expected, runs.read_text)

@@ -34,6 +34,7 @@ Test(cron_labels, a_problem_names_its_label) {
   };
   for (const auto& [key, value] : {std::pair{"io.drover.cron.schedule", "0 25 * * *"},
                                    {"io.drover.cron.timezone", "Berlin"},
+                                   {"io.drover.cron.timezone", "Europe/Berlin"},
                                    {"io.drover.cron.timeout", "0"},
                                    {"io.drover.cron.overlap", "allow"},
                                    {"io.drover.cron.shedule", "1h"},

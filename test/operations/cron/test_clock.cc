@@ -30,6 +30,6 @@ Test(cron_clock, the_stored_object_is_read_or_refused) {
   const cron::Clock expected{7, {{"shop_web", 5, "n1"}}};
   cr_expect(cron::decodeClock(R"({"Through":7,"Due":[{"Job":"shop_web","Time":5,"Node":"n1"}]})") ==
             expected);
-  for (const char* json : {"", R"({"Through":-1})", R"({"Due":[{"Time":9223372036854775807}]})"})
+  for (const char* json : {"", R"({"Through":99999999999})", R"({"Due":[{"Time":99999999999}]})"})
     cr_expect_not(cron::decodeClock(json).has_value(), "%s", json);
 }

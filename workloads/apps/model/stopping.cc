@@ -2,6 +2,7 @@
 
 #include "base/size.h"
 #include "workloads/apps/model/json_edit.h"
+#include "workloads/services/spec/spec.h"
 
 namespace apps {
 namespace {
@@ -31,7 +32,7 @@ std::string stoppedSpec(const std::string& text) {
     spec.append("TaskTemplate.Placement.Constraints", textValue(stoppedConstraint));
   } else if (spec["Mode.Replicated"].IsObject()) {
     spec.setNumber("Mode.Replicated.Replicas", 0);
-  } else {
+  } else if (!services::readSpec(services::ServiceSpec(text)).isScheduled) {
     return text;
   }
   return spec.setMember("Labels", stoppedLabel, textValue(count)).text();

@@ -78,6 +78,15 @@ std::optional<Instant> restartOf(const RestartPolicy& policy, const Place& place
   return last.changed + policy.delay;
 }
 
+bool isRunOnce(const Service& service, const Place& place) {
+  return service.run.isActive &&
+         service.asked.restart.condition == RestartPolicy::Condition::none &&
+         std::ranges::any_of(place.tasks, [&service](const Task* each) {
+           return each->iteration == service.iteration && !each->node.empty() &&
+                  each->state != State::rejected;
+         });
+}
+
 bool hasGivenUp(const Service& service, const Places& places) {
   const bool isOfJob = isJob(service.asked.mode);
   return std::ranges::any_of(places, [&](const auto& each) {

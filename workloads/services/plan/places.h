@@ -54,5 +54,8 @@ void planMove(const Service& service, const Places& places, const PlanNodes& nod
 
 Plan planJob(const Service& service, const Places& places, const PlanNodes& nodes, Instant now,
              uint64_t kept);
+// Whether the place of a scheduled job has had its one attempt in the active run. A task on a lost
+// node may still be running.
+bool isRunOnce(const Service& service, const Place& place);
 
 }  // namespace services

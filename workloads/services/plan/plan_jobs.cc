@@ -39,6 +39,14 @@ Plan planJob(const Service& service, const Places& all, const PlanNodes& nodes, 
       }
     }
     if (key.first > service.asked.replicas || isIdle) continue;
+    // The run that a scheduled one replaces ends first.
+    const auto isStopping = [&](const Task* task) {
+      return !isOfNow(task) && task->state == State::running && !isLost(task);
+    };
+    if (service.run.isActive && std::ranges::any_of(place.tasks, isStopping)) {
+      under++;
+      continue;
+    }
     auto is = [&](auto fits) {
       return std::any_of(latest.tasks.begin(), latest.tasks.end(), fits);
     };
@@ -49,7 +57,7 @@ Plan planJob(const Service& service, const Places& all, const PlanNodes& nodes, 
     }
     bool hasEnded = !latest.tasks.empty() && isWanted(*latest.tasks.front());
     if (!hasEnded) {
-      open.push_back(key);
+      if (!isRunOnce(service, place)) open.push_back(key);
       continue;
     }
     std::optional<Instant> again = restartOf(service.asked.restart, latest, true);

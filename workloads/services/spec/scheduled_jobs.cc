@@ -19,7 +19,11 @@ labels::CronJobs cronJobsOf(const ServiceSpec& spec) {
 std::string cronError(const ServiceSpec& spec) {
   const labels::CronJobs cron = cronJobsOf(spec);
   if (cron.problem) return cron.problem->message();
-  const bool isJobService = isJob(readSpec(spec).mode);
+  const Spec asked = readSpec(spec);
+  const bool isJobService = isJob(asked.mode);
+  if (asked.isScheduled && asked.mode == Mode::replicatedJob && asked.replicas == 0)
+    return "io.drover.cron.schedule: a job with 0 replicas would run nothing; to pause it, set the "
+           "schedule to off";
   if (cron.ofService() && !isJobService)
     return "io.drover.cron.schedule: needs io.drover.cron.command, or a service with the mode "
            "replicated-job or global-job";
@@ -36,6 +40,8 @@ void applySchedule(const ServiceSpec& given, Spec& spec) {
     spec.mode = isGlobal(spec.mode) ? Mode::globalJob : Mode::replicatedJob;
     if (!isGlobal(spec.mode)) spec.replicas = spec.concurrency = job->swarmReplicas;
   }
+  if (job && spec.mode == Mode::replicatedJob && spec.replicas == 0)
+    spec.replicas = spec.concurrency = job->swarmReplicas;
   spec.isScheduled = job && isJob(spec.mode);
   if (spec.isScheduled && spec.restart.maxAttempts == 0)
     spec.restart.condition = RestartPolicy::Condition::none;
