@@ -163,6 +163,8 @@ audit_syslog: tls://logs.example.com
 audit_syslog_ca: /logs-ca
 history: off
 history_max_bytes: 64MiB
+kept_logs_size: 32MiB
+kept_logs_age: 2h
 compose_program: /opt/compose
 buildx_program: /opt/buildx
 build_timeout: 5m
@@ -261,6 +263,8 @@ dns_fast_path: off
   want.auditSyslogCa = "/logs-ca";
   want.history = false;
   want.historyMaxBytes = size_t{64} << 20;
+  want.keptLogsSize = size_t{32} << 20;
+  want.keptLogsAge = std::chrono::hours(2);
   want.keepRemoved = 2h;
   want.keepManual = 3h;
   want.minFree = 5;

@@ -28,7 +28,7 @@ std::string errorOfChange(Rules& stored, const std::string& name, std::string_vi
 
 Test(rule, all_built_in_rules_are_enabled) {
   const Rules all = withBuiltIns({});
-  cr_expect_eq(all.size(), 17U);
+  cr_expect_eq(all.size(), 18U);
   for (const auto& [name, rule] : all) cr_expect(rule.isEnabled, "%s", name.c_str());
   cr_expect_eq(base::encodeJson(shownRule("cpu", all.at("cpu"))),
                R"({"Name":"cpu","Description":"A node uses over 90% of its CPU.","BuiltIn":true,)"
