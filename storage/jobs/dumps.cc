@@ -28,17 +28,17 @@ class DumpRelay {
   base::Task<> forward(std::string bytes) {
     constexpr int reportShift = 26;  // every 64 MiB
     const uint64_t before = stream_.size();
-    const std::string data = stream_.push(std::move(bytes));
+    batch_ += stream_.push(std::move(bytes));
     if (progress_ && before >> reportShift != stream_.size() >> reportShift)
       progress_("Dumped " + std::to_string(stream_.size() >> 20) + " MiB");
-    if (!data.empty())
-      co_await restic_.write(replication::encodeFrame(replication::FrameType::data, data));
+    if (batch_.size() >= batchBytes) co_await writeBatch();
     if (stream_.isComplete()) co_await command_.write("\n");
   }
 
   base::Task<> awaitCommand() {
     error = co_await errorOf(requireWhole());
     if (!error.empty()) co_return restic_.fail(error);
+    co_await writeBatch();
     co_await restic_.write(replication::encodeFrame(replication::FrameType::end, ""));
   }
 
@@ -50,6 +50,14 @@ class DumpRelay {
   std::string error;  // of the command
 
  private:
+  // A dump arrives in pieces of a few KiB, and the engine pays for each write that it passes on.
+  static constexpr size_t batchBytes = 128 * 1024;
+
+  base::Task<> writeBatch() {
+    return restic_.write(
+        replication::encodeFrame(replication::FrameType::data, std::exchange(batch_, {})));
+  }
+
   base::Task<> requireWhole() {
     co_await command_.outputEnded();
     if (stream_.isComplete() && stream_.size() == 0) throw std::runtime_error("it wrote nothing");
@@ -61,6 +69,7 @@ class DumpRelay {
 
   Exec &command_, &restic_;
   MarkedStream stream_;
+  std::string batch_;
   Progress progress_;
 };
 
