@@ -41,7 +41,8 @@ errors=$(psql --no-password --no-psqlrc --set=VERBOSITY=verbose postgres 2>&1 >/
 )sh",
     R"sh(sed '1,/^.connect /s/^.connect /\\set ON_ERROR_STOP on &/' | psql --no-password --quiet postgres)sh"};
 
-// The system databases are left out, because they do not load into another version.
+// The system databases are left out, because they do not load into another version. A client
+// that is configured for utf8 would turn characters of four bytes into question marks.
 constexpr Preset mysqlPreset{
     R"sh(
 client=$(command -v mariadb || echo mysql) dumper=$(command -v mariadb-dump || echo mysqldump)
@@ -51,9 +52,10 @@ if [ -n "$(value MARIADB_RANDOM_ROOT_PASSWORD MYSQL_RANDOM_ROOT_PASSWORD MARIADB
   user=$(value MARIADB_USER MYSQL_USER) MYSQL_PWD=$(value MARIADB_PASSWORD MYSQL_PASSWORD)
 fi
 export MYSQL_PWD
+login="--host=localhost --default-character-set=utf8mb4"
 )sh",
     R"sh(
-names=$("$client" --host=localhost --user="$user" --batch --raw --skip-column-names -e 'SHOW DATABASES') || exit
+names=$("$client" $login --user="$user" --batch --raw --skip-column-names -e 'SHOW DATABASES') || exit
 set --
 while IFS= read -r name; do
   case $name in '' | information_schema | performance_schema | mysql | sys | '#mysql50#'*) ;; *) set -- "$@" "$name" ;; esac
@@ -62,11 +64,11 @@ $names
 END
 if [ $# = 0 ]; then echo "the server has no database that $user can read" >&2; exit 1; fi
 case $("$dumper" --help) in *set-gtid-purged*) gtid=--set-gtid-purged=OFF ;; *) gtid= ;; esac
-exec "$dumper" --host=localhost --user="$user" $gtid --single-transaction --routines --events \
-  --hex-blob --no-tablespaces --max-allowed-packet=1G --databases -- "$@"
+exec "$dumper" $login --user="$user" $gtid --single-transaction --routines --events \
+  --add-drop-database --hex-blob --no-tablespaces --max-allowed-packet=1G --databases -- "$@"
 )sh",
     R"sh(exec "$admin" --host=127.0.0.1 --user="$user" ping)sh",
-    R"sh(exec "$client" --host=localhost --user="$user" --binary-mode --max-allowed-packet=1G)sh"};
+    R"sh(exec "$client" $login --user="$user" --binary-mode --max-allowed-packet=1G)sh"};
 
 // The server of the image's setup listens only on 127.0.0.1.
 constexpr Preset mongodbPreset{
@@ -125,7 +127,10 @@ std::string dumpNameOf(const labels::Labels& container, const std::string& conta
   }
   project = label("com.docker.compose.project");
   service = label("com.docker.compose.service");
-  if (project.empty() || service.empty()) return "containers/" + containerName + ".dump";
+  // An image that Compose has built passes the project's labels on to any container.
+  if (project.empty() || service.empty() ||
+      !container.contains("com.docker.compose.container-number"))
+    return "containers/" + containerName + ".dump";
   return folderOf(project) + "/" + service + ".dump";
 }
 

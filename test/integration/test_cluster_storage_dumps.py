@@ -154,3 +154,21 @@ def test_a_cluster_restore_names_the_dump_to_load(site, lab, tmp_path):
     warnings = plugin.run(site.via, "backup", "restore-cluster", target.url, "--key-file=-", input=key.encode(),
                           timeout=120)[1]  # fmt: skip
     assert f"volume export {dump.name}@{taken}" in warnings and dump.do("export", at=taken) == "orders"
+
+
+def test_a_load_replaces_a_database_with_all_of_its_characters(site):
+    name, server = site.name("db"), databases.MARIADB
+    server.run(site, name, *labels({"snapshot.dump": "mariadb", **BY_HAND}))
+
+    def sql(statements):
+        client = "MYSQL_PWD=$MARIADB_ROOT_PASSWORD mariadb -N --default-character-set=utf8mb4"
+        return site.docker("exec", "-i", name, "sh", "-c", client, input=statements.encode())
+
+    sql("CREATE DATABASE café CHARSET utf8mb4; USE café; CREATE TABLE posts AS SELECT 'hi 😀' AS text")
+    site.docker("exec", name, "sh", "-c", r"printf '[client]\ndefault-character-set=utf8\n' >/etc/my.cnf")
+    dump = dump_of(site, name)
+    dump.snapshot()
+    sql("CREATE TABLE café.migrated (id INT)")
+    load, exported = load_of(site, dump)
+    site.docker("exec", "-i", name, *load, input=exported)
+    assert sql("SHOW TABLES FROM café; SELECT * FROM café.posts") == "posts\nhi 😀"

@@ -23,6 +23,13 @@ Test(dump, a_truncated_stream_is_not_complete) {
 
 Test(dump, a_project_cannot_take_the_name_of_a_plain_container) {
   const labels::Labels project{{"com.docker.compose.project", "containers"},
-                               {"com.docker.compose.service", "vault"}};
+                               {"com.docker.compose.service", "vault"},
+                               {"com.docker.compose.container-number", "1"}};
   cr_expect(storage::dumpNameOf(project, "containers-vault-1") != storage::dumpNameOf({}, "vault"));
+}
+
+Test(dump, the_labels_of_an_image_that_compose_built_name_no_dump) {
+  const labels::Labels inherited{{"com.docker.compose.project", "shop"},
+                                 {"com.docker.compose.service", "db"}};
+  cr_expect(storage::dumpNameOf(inherited, "tenant") == "containers/tenant.dump");
 }
