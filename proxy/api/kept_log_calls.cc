@@ -29,6 +29,18 @@ logs::KeptLog summaryOf(logs::KeptLog log) {
 
 }  // namespace
 
+void keepLatestTasks(std::vector<KeptSource>& sources) {
+  constexpr size_t tasksPerSlot = 5;
+  // A task's container is named SERVICE.SLOT.TASK.
+  const auto slotOf = [](const KeptSource& each) {
+    return each.log.name.substr(0, each.log.name.rfind('.'));
+  };
+  std::map<std::string, size_t> left;
+  for (const KeptSource& each : sources) left[slotOf(each)]++;
+  std::erase_if(sources,
+                [&](const KeptSource& each) { return left[slotOf(each)]-- > tasksPerSlot; });
+}
+
 KeptLogCalls::KeptLogCalls(catalog::Context& context, logs::Store& store)
     : context_(context), store_(store) {
   context.routes.addForNodes("POST", keptListRoute, [this](const auto& request) {

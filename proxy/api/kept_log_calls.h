@@ -17,6 +17,10 @@ struct KeptSource {
   std::string details = {};  // as in LogSource
 };
 
+// Leaves the last five tasks of each slot, as many as swarm mode keeps. `sources` has the oldest
+// first.
+void keepLatestTasks(std::vector<KeptSource>& sources);
+
 class KeptLogCalls {
  public:
   // Both must outlive it.

@@ -4,6 +4,7 @@
 
 #include "base/api_error.h"
 #include "base/json.h"
+#include "base/size.h"
 #include "base/url.h"
 #include "docker/query.h"
 #include "docker/request_types.h"
@@ -452,6 +453,7 @@ base::Task<> ServiceCalls::sendLogs(Exchange& exchange, RouteMatch match, std::s
                                each.log.labels["com.docker.swarm.task.id"]);
     rememberRemoved(each);
   }
+  if (base::parseCount(query.value("tail"))) keepLatestTasks(kept.sources);
   MergedLogs logs(parts_, std::move(sources), std::move(query), format);
   logs.prepend(parts_.keptLogs, std::move(kept.sources));
   co_await logs.run(exchange, parts_.local.commonHeaders(), match.version);
