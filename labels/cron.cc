@@ -102,6 +102,9 @@ CronJob completedJob(const std::string& name, CronDraft draft) {
   const std::string& text = job.scheduleText;
   const bool isInterval =
       text.starts_with("@every") || (text[0] != '@' && text.find_first_of(" \t") == text.npos);
+  if (draft.zone && (text.starts_with("CRON_TZ=") || text.starts_with("TZ=")))
+    throw Problem{prefix + "timezone", 0, "cannot be combined with a time zone in the schedule",
+                  ""};
   if (draft.zone && isInterval && job.schedule.isOn())
     throw Problem{prefix + "timezone", 0,
                   "has no effect on an interval; use cron fields, or a schedule such as @daily",

@@ -16,7 +16,8 @@ std::optional<Clock> decodeClock(std::string_view json) {
     const rapidjson::Document stored = base::parseJson(json);
     if (!stored.IsObject()) return std::nullopt;
     Clock clock = base::decodeJson<Clock>(stored);
-    if (!isTime(clock.through) || !std::ranges::all_of(clock.due, isTime, &DueRun::time))
+    if (!isTime(clock.through) || !std::ranges::all_of(clock.due, isTime, &DueRun::time) ||
+        !std::ranges::all_of(clock.absent, [&](const auto& each) { return isTime(each.second); }))
       return std::nullopt;
     return clock;
   } catch (const std::exception&) {

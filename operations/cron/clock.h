@@ -4,6 +4,7 @@
 // write covers all runs that are due together. Times are seconds since 1970. Pure.
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -26,8 +27,11 @@ struct DueRun {
 struct Clock {
   int64_t through = 0;  // every scheduled time up to this one is in `due`, or is done
   std::vector<DueRun> due;
+  // The nodes whose containers are unknown, as after a restart of the cluster. Each has the value
+  // that `through` had when the clock moved on without their jobs.
+  std::map<std::string, int64_t> absent = {};
   bool operator==(const Clock&) const = default;
-  void fields(base::Fields& f) { f("Through", through)("Due", due); }
+  void fields(base::Fields& f) { f("Through", through)("Due", due)("Absent", absent); }
 };
 
 std::optional<Clock> decodeClock(std::string_view json);

@@ -86,11 +86,14 @@ void CommandRuns::reconcile() {
     history_.forget([this](const std::string& job) { return !jobs_.find(job); });
 }
 
-std::string CommandRuns::nodeFor(const Job& job) const {
+std::string CommandRuns::nodeFor(const Job& job, const std::string& avoided) const {
   const auto containers = jobs_.containersOf(job);
   if (containers.empty()) return {};
   const std::string active = history_.activeNodeOf(job.id);
-  return active.empty() ? std::string(containers.front()->second.owner.text()) : active;
+  if (!active.empty()) return active;
+  const auto other = std::ranges::find_if(
+      containers, [&avoided](const auto* each) { return each->second.owner.text() != avoided; });
+  return other == containers.end() ? avoided : std::string((*other)->second.owner.text());
 }
 
 base::Task<CommandRuns::Started> CommandRuns::startOn(std::string node, std::vector<Run> runs) {
@@ -134,7 +137,8 @@ std::vector<std::string> CommandRuns::startHere(std::vector<Run> runs) {
       run.containerId = entry->first;
       run.container = entry->second.names.empty() ? "" : entry->second.names.front();
     }
-    if (run.containerId.empty()) continue;
+    // Without the engine, the run goes to another node or waits.
+    if (run.containerId.empty() || !context_.state.facts()) continue;
     run.startedAt = nowMs();
     run.deadline = run.startedAt + job->asked.timeout.count();
     saved.push_back(run);

@@ -20,7 +20,8 @@ class CommandRuns {
 
   // Returns the node that should run the job's command, or an empty string. While a run is active,
   // that is its node, which alone decides on an overlap.
-  std::string nodeFor(const Job& job) const;
+  // It returns `avoided` only if there is no other choice.
+  std::string nodeFor(const Job& job, const std::string& avoided = {}) const;
 
   struct Started {
     std::set<std::string>

@@ -6,6 +6,8 @@ namespace cron {
 namespace {
 
 constexpr std::chrono::seconds startAgainAfter(1);
+// A due run of an unknown job may belong to an absent node.
+constexpr int64_t awaitAbsentSeconds = int64_t{24} * 3600;
 // The time of day can jump, and the loop's timers do not follow it.
 constexpr std::chrono::seconds longestSleep(60);
 
@@ -28,9 +30,6 @@ Dispatcher::Dispatcher(catalog::Context& context, Jobs& jobs, History& history,
           [this] {
             tried_.clear();
             fresh_.clear();
-            evaluated_.clear();
-            vanishedAt_.clear();
-            termBegan_.reset();
           }) {
   jobs.onChange([this] { controller_.wake(); });
   context.feed.onObject(clockKind.prefix, [this](const std::string&) { controller_.wake(); });
@@ -46,15 +45,42 @@ void Dispatcher::settle(std::vector<DueRun>& due) {
   });
 }
 
+std::map<std::string, int64_t> Dispatcher::absentNodes(const Clock& clock) const {
+  std::map<std::string, int64_t> absent;
+  for (const cluster::Node& node : context_.nodes.nodes()) {
+    if (node.complete) continue;
+    const std::string id(node.id.text());
+    if (clock.absent.contains(id)) {
+      absent[id] = clock.absent.at(id);
+    } else if (context_.index.of(node.id).empty()) {
+      absent[id] = clock.through;
+    }
+  }
+  return absent;
+}
+
+// Returns nothing unless all of the job's containers are on these nodes.
+std::optional<int64_t> Dispatcher::absentSince(const Job& job,
+                                               const std::map<std::string, int64_t>& absent) const {
+  std::optional<int64_t> since;
+  for (const std::string& container : job.containers) {
+    const catalog::ContainerIndex::Entry* entry = context_.index.find(container).entry;
+    const auto node = entry ? absent.find(std::string(entry->second.owner.text())) : absent.end();
+    if (node == absent.end()) return std::nullopt;
+    since = std::max(since.value_or(0), node->second);
+  }
+  return since;
+}
+
 Clock Dispatcher::advance(Clock clock, int64_t now, std::vector<Run>& missed) {
   settle(clock.due);
   const int64_t through = doneThrough(clock, now);
   clock.through = through;
+  const std::map<std::string, int64_t> wereAbsent = std::exchange(clock.absent, absentNodes(clock));
   std::map<std::string, int64_t> newest;
   for (const auto& [id, job] : jobs_.all()) {
-    int64_t after = through;
-    if (termBegan_ && job.service.empty() && !evaluated_.contains(id))
-      after = std::min(through, vanishedAt_.contains(id) ? vanishedAt_[id] : *termBegan_);
+    if (absentSince(job, clock.absent)) continue;
+    const int64_t after = std::min(through, absentSince(job, wereAbsent).value_or(through));
     const std::optional<int64_t> time =
         lastDueTime(job.asked.schedule, std::max(after, job.since), now);
     if (!time) continue;
@@ -63,7 +89,8 @@ Clock Dispatcher::advance(Clock clock, int64_t now, std::vector<Run>& missed) {
   }
   std::erase_if(clock.due, [&](DueRun& each) {
     const Job* job = jobs_.find(each.job);
-    if (!job || job->isStopped) return true;
+    if (!job) return clock.absent.empty() || now - each.time > awaitAbsentSeconds;
+    if (job->isStopped) return true;
     const Run run = scheduledRun(each.job, each.time);
     const auto tried = tried_.find(run.id);
     if (tried != tried_.end() && tried->second.attempt == Attempt::starting) return false;
@@ -75,24 +102,16 @@ Clock Dispatcher::advance(Clock clock, int64_t now, std::vector<Run>& missed) {
                                 hasError ? "it could not be started: " + tried->second.error
                                 : lacksContainer
                                     ? "no container was running"
-                                    : "the cluster had no leader with a quorum in time"));
+                                    : "its node or engine was away, or the cluster had no quorum"));
       return true;
     }
     if (job->isCommand() && each.node.empty()) {
-      each.node = commands_.nodeFor(*job);
+      each.node = commands_.nodeFor(*job, tried == tried_.end() ? "" : tried->second.node);
       fresh_.insert(run.id);
     }
     return false;
   });
   return clock;
-}
-
-void Dispatcher::noteEvaluated(std::set<std::string> jobs, int64_t through) {
-  for (const std::string& id : evaluated_) {
-    if (!jobs.contains(id)) vanishedAt_[id] = through;
-  }
-  std::erase_if(vanishedAt_, [&](const auto& each) { return jobs.contains(each.first); });
-  evaluated_ = std::move(jobs);
 }
 
 base::Task<> Dispatcher::reconcile() {
@@ -103,19 +122,13 @@ base::Task<> Dispatcher::reconcile() {
   const int64_t now = base::unixTime();
   Clock clock;
   std::vector<Run> missed;
-  std::set<std::string> seen;
   const auto change = [&](std::optional<Clock>& stored) {
     missed.clear();
-    seen.clear();
-    for (const auto& each : jobs_.all()) seen.insert(each.first);
     clock = advance(stored.value_or(Clock()), now, missed);
     return std::exchange(stored, clock).value_or(Clock()) != clock;
   };
   std::optional<Clock> known = context_.store.get(clockKind);
-  const int64_t began = doneThrough(known.value_or(Clock()), now);
   if (change(known)) co_await context_.store.update(clockKind, "", change, catalog::Wait::quorum);
-  termBegan_ = termBegan_.value_or(began);
-  noteEvaluated(std::move(seen), began);
   history_.save(missed);
   dispatch(clock);
   wakeForNext(std::max(now, clock.through));
@@ -146,7 +159,9 @@ void Dispatcher::dispatch(const Clock& clock) {
   }
   tried_ = std::move(current);
   fresh_.clear();
-  if (!clock.due.empty()) controller_.wakeAfter(startAgainAfter);
+  if (std::ranges::any_of(clock.due,
+                          [this](const DueRun& each) { return jobs_.find(each.job) != nullptr; }))
+    controller_.wakeAfter(startAgainAfter);
   for (auto& [key, runs] : byNode)
     controller_.spawn(startCommands(key.first, std::move(runs), key.second));
   for (auto& [job, run] : ofServices)
@@ -155,12 +170,12 @@ void Dispatcher::dispatch(const Clock& clock) {
 
 // An unreachable node may have started a run at an earlier request.
 base::Task<> Dispatcher::startCommands(std::string node, std::vector<Run> runs, bool areFresh) {
-  const CommandRuns::Started started = co_await commands_.startOn(std::move(node), runs);
+  const CommandRuns::Started started = co_await commands_.startOn(node, runs);
   const bool isDeclined = started.isKnown || (started.isUnreachable && areFresh);
   for (const Run& run : runs) {
     const Attempt otherwise = isDeclined ? Attempt::declined : Attempt::unknown;
     tried_[run.id] = {started.taken.contains(run.id) ? Attempt::started : otherwise,
-                      context_.loop.now(), started.error};
+                      context_.loop.now(), started.error, node};
   }
   controller_.wake();
 }

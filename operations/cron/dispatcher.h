@@ -23,7 +23,9 @@ class Dispatcher {
   base::Task<> reconcile();
   // Returns the clock as it should be, and adds the runs that will never start to `missed`.
   Clock advance(Clock clock, int64_t now, std::vector<Run>& missed);
-  void noteEvaluated(std::set<std::string> jobs, int64_t through);
+  std::map<std::string, int64_t> absentNodes(const Clock& clock) const;
+  std::optional<int64_t> absentSince(const Job& job,
+                                     const std::map<std::string, int64_t>& absent) const;
   void settle(std::vector<DueRun>& due);
   void dispatch(const Clock& clock);
   base::Task<> startCommands(std::string node, std::vector<Run> runs, bool areFresh);
@@ -41,6 +43,7 @@ class Dispatcher {
     Attempt attempt = Attempt::starting;
     base::Time at;
     std::string error = {};
+    std::string node = {};  // that was asked to run the command
   };
 
   catalog::Context& context_;
@@ -50,11 +53,6 @@ class Dispatcher {
   ServiceRuns& services_;
   std::map<std::string, Tried> tried_;  // by the ID of the run
   std::set<std::string> fresh_;         // the runs whose node this leader has just chosen
-  // The jobs that this leader has last evaluated, and the clock's time when it began. The job of a
-  // node that starts late is in neither, so the clock has moved on without it.
-  std::set<std::string> evaluated_;
-  std::map<std::string, int64_t> vanishedAt_;
-  std::optional<int64_t> termBegan_;
   catalog::Controller controller_;
 };
 

@@ -1,6 +1,7 @@
 #include "operations/cron/jobs.h"
 
 #include "base/digest.h"
+#include "base/wall_clock.h"
 #include "cluster/agent/environments.h"
 #include "cluster/catalog/unprotected.h"
 #include "docker/status_text.h"
@@ -29,30 +30,33 @@ bool mayHaveJobs(const catalog::ContainerFacts& facts) {
 }
 
 bool mayMatter(const services::Service& service) {
-  return service.spec.find(".cron") != std::string::npos ||
-         service.spec.find("io.drover.stopped") != std::string::npos;
+  return service.spec.find(".cron") != std::string::npos;
 }
 
 }  // namespace
 
 Jobs::Jobs(catalog::Context& context, services::ServiceDirectory& services)
     : context_(context), services_(services) {
-  context.feed.on(catalog::containerKind,
-                  {[this](const auto& record) {
-                     if (!mayHaveJobs(record.value)) return;
-                     const bool isNew = !containers_.contains(record.name);
-                     if (isNew) {
-                       labels::Labels given = orchestrator::mapped(record.value.labels);
-                       given.erase("swarm.cronjob.enable");
-                       containers_[record.name] = labels::cronJobsOf(given).jobs;
-                     }
-                     changed();
-                     // A replacement can change a schedule, which a follower must notice too.
-                     if (isNew && record.value.state == "created") all();
-                   },
-                   [this](const cluster::NodeId&, const std::string& id) {
-                     if (containers_.erase(id) > 0) changed();
-                   }});
+  context.feed.on(
+      catalog::containerKind,
+      {[this](const auto& record) {
+         if (!mayHaveJobs(record.value)) return;
+         const bool isNew = !containers_.contains(record.name);
+         if (isNew) {
+           labels::Labels given = orchestrator::mapped(record.value.labels);
+           given.erase("swarm.cronjob.enable");
+           containers_[record.name] = {labels::cronJobsOf(given).jobs, record.value.names};
+         }
+         Owner& owner = containers_[record.name];
+         if (std::exchange(owner.names, record.value.names) != record.value.names)
+           owner.renamedAt = base::unixTime();
+         changed();
+         // A replacement can change a schedule, which a follower must notice too.
+         if (isNew && record.value.state == "created") all();
+       },
+       [this](const cluster::NodeId&, const std::string& id) {
+         if (containers_.erase(id) > 0) changed();
+       }});
   services.onChange([this](const services::ServiceDirectory::Change& change) {
     if (change.before && change.before->spec == change.service->spec) return;
     if ((!change.service || !mayMatter(*change.service)) &&
@@ -103,7 +107,6 @@ void Jobs::add(Job owner, const std::string& identity, const std::vector<labels:
 }
 
 void Jobs::addServices(const std::map<std::string, Job>& before) {
-  std::set<std::string> stopped;
   for (const auto& [id, service] : services_.services()) {
     if (!mayMatter(service)) continue;
     const services::ServiceSpec spec(service.spec);
@@ -114,19 +117,18 @@ void Jobs::addServices(const std::map<std::string, Job>& before) {
               .since = docker::parseTime(service.updated) / 1'000'000'000,
               .service = id,
               .group = std::string(base::text(own, "com.docker.stack.namespace"))};
-    if (base::member(own, "io.drover.stopped")) stopped.insert(owner.group);
+    owner.isStopped = base::member(own, "io.drover.stopped") != nullptr;
     // A clone would repeat the jobs of its original.
     if (service.asked.cloneOf.empty())
       add(std::move(owner), "service " + service.asked.name, services::cronJobsOf(spec).jobs,
           before);
   }
-  for (auto& [id, job] : jobs_) job.isStopped = !job.group.empty() && stopped.contains(job.group);
 }
 
 // The labels of the newest container of a Compose service apply.
 void Jobs::addContainers(const std::map<std::string, Job>& before) {
   std::map<std::string, std::pair<Job, const catalog::ContainerIndex::Entry*>> owners;
-  for (const auto& [id, asked] : containers_) {
+  for (const auto& [id, container] : containers_) {
     const catalog::ContainerIndex::Entry* entry = context_.index.find(id).entry;
     if (!entry || entry->second.names.empty() ||
         !labelOf(entry->second, "io.drover.clone-of").empty())
@@ -134,17 +136,20 @@ void Jobs::addContainers(const std::map<std::string, Job>& before) {
     const catalog::ContainerFacts& facts = entry->second;
     const std::string project = labelOf(facts, "com.docker.compose.project");
     const std::string service = labelOf(facts, "com.docker.compose.service");
-    const bool isOfProject = !project.empty() && !service.empty();
+    // An image that Compose has built passes the project's labels on to any container.
+    const bool isOfProject = !project.empty() && !service.empty() &&
+                             !labelOf(facts, "com.docker.compose.container-number").empty();
     auto& [owner, newest] = owners[isOfProject ? ("project " + project).append(" ").append(service)
                                                : "container " + facts.names.front()];
     owner.name = isOfProject ? (project + "_").append(service) : facts.names.front();
-    owner.group = project;
+    if (isOfProject) owner.group = project;
     owner.containers.push_back(id);
     if (!newest || facts.created > newest->second.created) newest = entry;
-    owner.since = newest->second.created;
+    // Under its new name, a container has a new job, which must not repeat the old one's times.
+    owner.since = std::max(newest->second.created, isOfProject ? 0 : container.renamedAt);
   }
   for (const auto& [identity, each] : owners)
-    add(each.first, identity, containers_.at(each.second->first), before);
+    add(each.first, identity, containers_.at(each.second->first).jobs, before);
 }
 
 const std::map<std::string, Job>& Jobs::all() {

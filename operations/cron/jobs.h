@@ -56,8 +56,12 @@ class Jobs {
 
   catalog::Context& context_;
   const services::ServiceDirectory& services_;
-  // The containers that have jobs, and their parsed labels.
-  std::map<std::string, std::vector<labels::CronJob>> containers_;
+  struct Owner {
+    std::vector<labels::CronJob> jobs;
+    std::vector<std::string> names;
+    int64_t renamedAt = 0;
+  };
+  std::map<std::string, Owner> containers_;  // those that have jobs
   std::map<std::string, Job> jobs_;
   bool isCurrent_ = false;
   std::vector<std::function<void()>> listeners_;

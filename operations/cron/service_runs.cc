@@ -5,6 +5,7 @@
 #include "base/scope_guard.h"
 #include "base/wall_clock.h"
 #include "docker/output_frames.h"
+#include "operations/cron/clock.h"
 #include "workloads/services/plan/places.h"
 
 namespace cron {
@@ -16,6 +17,7 @@ constexpr size_t maxOutputTasks = 10;
 struct TaskOutcome {
   bool hasEnded = false;
   const services::Task* failed = nullptr;
+  bool lacksTask = false;  // one that was placed is unknown
 };
 
 // A run ends when every slot has a task that has completed, or one that failed for the last time.
@@ -32,14 +34,44 @@ TaskOutcome outcomeOf(const services::Service& service,
                !restartOf(service.asked.restart, place, true)) {
       ended++;
       outcome.failed = &last;
-    } else if ((isGlobal(service.asked.mode) || isRunOnce(service, place)) && !isWanted(last)) {
+    } else if ((isGlobal(service.asked.mode) || isRunOnce(service, key.first, place)) &&
+               !isWanted(last)) {
       ended++;  // its node is lost
       outcome.failed = &last;
     }
   }
+  for (uint64_t slot = 1; slot <= std::min(service.run.placedSlots, service.asked.replicas);
+       slot++) {
+    if (places.contains({slot, ""}) || !isRunOnce(service, slot, services::Place())) continue;
+    ended++;
+    outcome.lacksTask = true;
+  }
   outcome.hasEnded = ended >= (isGlobal(service.asked.mode) ? std::max<size_t>(places.size(), 1)
                                                             : service.asked.replicas);
   return outcome;
+}
+
+// Returns the value of ScheduledRun::placedSlots, as far as these tasks show it.
+uint64_t placedSlotsOf(const std::vector<const services::Task*>& tasks) {
+  std::set<uint64_t> slots;
+  for (const services::Task* each : tasks) {
+    if (wasPlaced(*each)) slots.insert(each->slot);
+  }
+  uint64_t placed = 0;
+  while (slots.contains(placed + 1)) placed++;
+  return placed;
+}
+
+// A run that was made up at the end of its window still gets a moment to find a node.
+bool hasFoundNoNode(const Job& job, const services::ScheduledRun& run,
+                    const std::vector<const services::Task*>& tasks) {
+  constexpr int64_t placeSeconds = 10;
+  const int64_t now = base::unixTime();
+  return run.scheduledAt != 0 && run.placedSlots == 0 && now - run.startedAt > placeSeconds &&
+         isMissed(job.asked, run.scheduledAt, now) &&
+         std::ranges::all_of(tasks, [](const services::Task* each) {
+           return each->state == services::State::pending;
+         });
 }
 
 }  // namespace
@@ -125,15 +157,22 @@ void ServiceRuns::reconcile() {
     std::optional<Run> run = activeRunOf(job);
     if (!run) continue;
     controller_.wakeAfter(taskPoll);
-    if (finishing_.contains(run->id) || !context_.leadership.hasQuorum()) continue;
+    if (storing_.contains(run->id) || !context_.leadership.hasQuorum()) continue;
     const services::Service& service = *services_.service(job.service).object;
-    const TaskOutcome outcome = outcomeOf(service, currentTasks(service));
+    const std::vector<const services::Task*> tasks = currentTasks(service);
+    const TaskOutcome outcome = outcomeOf(service, tasks);
     if (outcome.hasEnded && outcome.failed) {
       const std::string& error = outcome.failed->error;
       run = placed(
           endedRun(*run, state::failed, error.empty() ? "its node was lost or drained" : error),
           outcome.failed);
       if (outcome.failed->exitCode != 0) run->exitCode = outcome.failed->exitCode;
+    } else if (outcome.hasEnded && outcome.lacksTask) {
+      run = endedRun(*run, state::failed, "its node was lost, or its container was removed");
+    } else if (hasFoundNoNode(job, service.run, tasks)) {
+      run =
+          endedRun(*run, state::missed,
+                   "no node could run it in time" + (run->error.empty() ? "" : ": " + run->error));
     } else if (outcome.hasEnded) {
       run = endedRun(*run, state::succeeded);
       run->exitCode = 0;
@@ -143,10 +182,25 @@ void ServiceRuns::reconcile() {
                      "it did not finish within " + base::shortDuration(job.asked.timeout) +
                          (run->error.empty() ? "" : ": " + run->error));
     } else {
+      const uint64_t slots = placedSlotsOf(tasks);
+      if (slots > service.run.placedSlots)
+        controller_.spawn(notePlaced(job.service, run->id, slots));
       continue;
     }
     controller_.spawn(finish(job.service, std::move(*run)));
   }
+}
+
+base::Task<> ServiceRuns::notePlaced(std::string service, std::string run, uint64_t slots) {
+  storing_.insert(run);
+  const base::ScopeGuard done([this, run] { storing_.erase(run); });
+  co_await context_.loop.nextTurn();
+  const auto note = [&](std::optional<services::Service>& now) {
+    if (!now || now->run.id != run || now->run.placedSlots >= slots) return false;
+    now->run.placedSlots = slots;
+    return true;
+  };
+  co_await context_.store.update(services::serviceKind, service, note, catalog::Wait::quorum);
 }
 
 base::Task<std::string> ServiceRuns::outputOf(std::string id) {
@@ -182,8 +236,8 @@ base::Task<std::string> ServiceRuns::outputOf(std::string id) {
 
 // The service stops the tasks that are left.
 base::Task<> ServiceRuns::finish(std::string service, Run run) {
-  finishing_.insert(run.id);
-  const base::ScopeGuard done([this, id = run.id] { finishing_.erase(id); });
+  storing_.insert(run.id);
+  const base::ScopeGuard done([this, id = run.id] { storing_.erase(id); });
   co_await context_.loop.nextTurn();
   run.environment = co_await jobs_.memberEnvironmentOf(run.job);
   const std::string output = co_await outputOf(service);

@@ -21,6 +21,7 @@ class ServiceRuns {
   base::Task<Run> start(Job job, Run run);
   std::optional<Run> activeRunOf(const Job& job) const;
   // Returns the end of the logs of the service's current tasks.
+  base::Task<> notePlaced(std::string service, std::string run, uint64_t slots);
   base::Task<std::string> outputOf(std::string service);
 
  private:
@@ -33,7 +34,7 @@ class ServiceRuns {
   const services::ServiceDirectory& services_;
   Jobs& jobs_;
   History& history_;
-  std::set<std::string> finishing_;  // IDs of runs
+  std::set<std::string> storing_;  // the IDs of the runs whose state is being stored
   catalog::Controller controller_;
 };
 

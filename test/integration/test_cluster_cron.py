@@ -263,18 +263,53 @@ def test_a_members_command_does_not_run_in_an_earlier_protected_task(site, tmp_p
 
 
 def test_the_job_of_a_node_that_starts_late_is_made_up(site):
+    """That node becomes the leader when it returns."""
     site.broken = True
-    container(site, {"schedule": OFTEN, "command": "true"}, f"--label=io.drover.node={site.nodes[0].name}")
+    leader = site.docker("node", "ls", "--format={{.ManagerStatus}} {{.Hostname}}").partition("Leader ")[2].split()[0]
+    last, *others = sorted(site.nodes, key=lambda node: node.name != leader)
+    container(site, {"schedule": OFTEN, "command": "true"}, f"--label=io.drover.node={others[0].name}")
     due = time.time() + 25
     job = {"schedule": time.strftime("%S %M %H * * *", time.gmtime(due)), "command": "true"}
-    late = container(site, job, f"--label=io.drover.node={site.nodes[2].name}")
+    late = container(site, job, f"--label=io.drover.node={last.name}")
     for node in site.nodes:
         site.kill(node)
-    for node in site.nodes[:2]:
+    for node in others:
         node.start()
     time.sleep(max(due + 5 - time.time(), 0))
-    site.nodes[2].start()
+    last.start()
     assert len(await_runs(site, late, "succeeded")) == 1
+
+
+def test_a_restart_of_the_cluster_does_not_repeat_an_active_run(site, tmp_path):
+    site.broken = True
+    site.docker("node", "update", "--availability=pause", site.nodes[0].name)
+    site.docker(*SERVICE, "--mode=replicated-job", "--name=long", f"--mount=type=bind,src={tmp_path},dst=/out",
+                *labels({"cron.schedule": "off"}), "busybox", "sh", "-c", "echo start >>/out/runs; sleep 1d")
+    site.drover("cron", "run", "--detach", "long")
+    eventually((tmp_path / "runs").exists, "the run has started")
+    home = history(site, "long")[-1]["Node"]
+    time.sleep(2)
+    for node in site.nodes:
+        site.kill(node)
+    for node in site.nodes:
+        if node.name != home:
+            node.start()
+    await_runs(site, "long", "failed")
+    assert (tmp_path / "runs").read_text() == "start\n"
+
+
+def test_a_global_job_goes_on_after_a_drain(site):
+    site.broken = True
+    site.docker(*SERVICE, "--mode=global-job", "--name=each", *labels({"cron.schedule": "off"}), "busybox", "true")
+    site.drover("cron", "run", "each")
+    site.docker("node", "update", "--availability=drain", site.nodes[2].name)
+    site.drover("cron", "run", "each")
+
+
+def test_a_job_service_without_a_node_is_missed(site):
+    site.docker(*SERVICE, "--detach", "--mode=replicated-job", "--name=pinned", "--constraint=node.hostname==gone",
+                *labels({"cron.schedule": OFTEN, "cron.catch-up": "off"}), "busybox", "true")  # fmt: skip
+    assert "no suitable node" in await_runs(site, "pinned", "missed")[0]["Error"]
 
 
 def test_a_replaced_task_ends_before_the_next_one_starts(site, tmp_path):
@@ -286,3 +321,43 @@ def test_a_replaced_task_ends_before_the_next_one_starts(site, tmp_path):
     for expected in (["start"], ["start", "end", "start"]):
         site.drover("cron", "run", "--detach", "slow")
         eventually(lambda: runs.read_text().split() == expected, runs.read_text)
+
+
+def test_a_scaled_container_has_one_job(site):
+    name = container(site, {"schedule": OFTEN, "command": "true"}, "--label=io.drover.scale=2")
+    eventually(lambda: len(site.docker("ps", "--quiet").split()) == 2, "the second replica")
+    assert site.drover("cron", "ls", "--quiet") == name
+    site.docker("rm", "--force", name)
+
+
+def test_containers_of_an_image_that_compose_built_have_their_own_jobs(site):
+    inherited = ("--label=com.docker.compose.project=shop", "--label=com.docker.compose.service=app")
+    for name in [container(site, {"schedule": OFTEN, "command": "true"}, *inherited) for _ in range(2)]:
+        await_runs(site, name, "succeeded")
+
+
+def test_a_rename_repeats_no_time(site):
+    other = container(site, {"schedule": OFTEN, "command": "true"})
+    await_runs(site, other, "succeeded")
+    due = time.gmtime(time.time() + 10)
+    name = container(site, {"schedule": f"{due.tm_sec} {due.tm_min} {due.tm_hour} * * *", "command": "echo >>/runs"})
+    await_runs(site, name, "succeeded")
+    site.docker("rename", name, "renamed")
+    renamed = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(time.time() + 3))
+    eventually(lambda: history(site, other)[-1]["ScheduledAt"] > renamed, "the clock has moved on")
+    assert history(site, "renamed") == [] and site.docker("exec", "renamed", "wc", "-l", "/runs") == "1 /runs"
+
+
+def test_a_command_runs_in_another_replica_while_an_engine_is_down(site):
+    site.broken = True
+    job = {"cron.schedule": OFTEN, "cron.command": "true"}
+    site.docker(*SERVICE, "--mode=global", "--name=web", f"--constraint=node.hostname!={site.via.name}", *labels(job),
+                "busybox", "sleep", "1d")  # fmt: skip
+    count = len(history(site, "web"))
+    used = await_runs(site, "web", "succeeded", count + 1)[-1]["Node"]
+    (host,) = (node.host for node in site.nodes if node.name == used)
+    host.stop()
+    try:
+        eventually(lambda: history(site, "web")[-1]["Node"] not in ("", used), lambda: history(site, "web"))
+    finally:
+        host.up()

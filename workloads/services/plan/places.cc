@@ -78,12 +78,16 @@ std::optional<Instant> restartOf(const RestartPolicy& policy, const Place& place
   return last.changed + policy.delay;
 }
 
-bool isRunOnce(const Service& service, const Place& place) {
-  return service.run.isActive &&
-         service.asked.restart.condition == RestartPolicy::Condition::none &&
+bool wasPlaced(const Task& task) {
+  return !task.node.empty() && task.state != State::rejected;
+}
+
+bool isRunOnce(const Service& service, uint64_t slot, const Place& place) {
+  if (!service.run.isActive || service.asked.restart.condition != RestartPolicy::Condition::none)
+    return false;
+  return (slot > 0 && slot <= service.run.placedSlots) ||
          std::ranges::any_of(place.tasks, [&service](const Task* each) {
-           return each->iteration == service.iteration && !each->node.empty() &&
-                  each->state != State::rejected;
+           return each->iteration == service.iteration && wasPlaced(*each);
          });
 }
 

@@ -55,7 +55,9 @@ void planMove(const Service& service, const Places& places, const PlanNodes& nod
 Plan planJob(const Service& service, const Places& places, const PlanNodes& nodes, Instant now,
              uint64_t kept);
 // Whether the place of a scheduled job has had its one attempt in the active run. A task on a lost
-// node may still be running.
-bool isRunOnce(const Service& service, const Place& place);
+// node may still be running, and is unknown after a restart of the cluster.
+bool isRunOnce(const Service& service, uint64_t slot, const Place& place);
+// Whether the task may have started.
+bool wasPlaced(const Task& task);
 
 }  // namespace services

@@ -28,11 +28,16 @@ Plan planJob(const Service& service, const Places& all, const PlanNodes& nodes, 
       auto node = nodes.find(task->node);
       return !task->node.empty() && (node == nodes.end() || node->second.isLost);
     };
+    // The task of an earlier run leaves a place on a node that may have been drained since.
+    const auto own = nodes.find(key.second);
+    const bool isEligible = !service.asked.isScheduled || !isGlobal(service.asked.mode) ||
+                            (own != nodes.end() && own->second.takes);
     Place latest;
     for (const Task* each : place.tasks) {
       if (!isOfNow(each) || key.first > service.asked.replicas) {
         plan.orders.push_back({.what = What::remove, .task = each->id});
-      } else if (isLive(*each) && (isLost(each) || isIdle)) {
+      } else if (isLive(*each) &&
+                 (isLost(each) || isIdle || (!isEligible && each->state == State::pending))) {
         plan.orders.push_back({.what = What::stop, .task = each->id});
       } else {
         latest.tasks.push_back(each);
@@ -57,7 +62,7 @@ Plan planJob(const Service& service, const Places& all, const PlanNodes& nodes, 
     }
     bool hasEnded = !latest.tasks.empty() && isWanted(*latest.tasks.front());
     if (!hasEnded) {
-      if (!isRunOnce(service, place)) open.push_back(key);
+      if (isEligible && !isRunOnce(service, key.first, place)) open.push_back(key);
       continue;
     }
     std::optional<Instant> again = restartOf(service.asked.restart, latest, true);

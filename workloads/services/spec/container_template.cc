@@ -5,6 +5,7 @@
 #include "cluster/catalog/moving_name.h"
 #include "docker/create_request.h"
 #include "docker/protection.h"
+#include "labels/cron.h"
 #include "labels/identity.h"
 #include "labels/quantity.h"
 #include "overlay/model/default_network.h"
@@ -15,10 +16,12 @@ namespace services {
 namespace {
 
 // Tasks are of its project and service, for names, ports and routes; but not Compose's to manage.
+// The scheduled jobs stay with the template, which is a replica too.
 void writeTaskLabels(base::JsonWriter& json, labels::Labels given, rapidjson::Document& request) {
   const std::string service = labels::identityOf(given).fullService();
   std::erase_if(given, [](const auto& each) {
-    return each.first.starts_with("com.docker.compose.") || each.first == scaleLabel;
+    return each.first.starts_with("com.docker.compose.") || each.first == scaleLabel ||
+           each.first.starts_with(labels::cronPrefix) || each.first.starts_with("swarm.cronjob.");
   });
   if (!service.empty()) given["io.rancher.stack_service.name"] = service;
   given.try_emplace("io.drover.publish", "mesh");

@@ -163,7 +163,8 @@ std::string encode(const Service& service) {
   if (service.isCompleted) json.member("TasksCompleted", true);
   if (const ScheduledRun& run = service.run; !run.id.empty()) {
     json.object("Run").member("ID", run.id).member("Scheduled", run.scheduledAt);
-    json.member("Started", run.startedAt).member("Active", run.isActive).endObject();
+    json.member("Started", run.startedAt).member("Active", run.isActive);
+    json.member("Placed", run.placedSlots).endObject();
   }
   json.member("Auth", service.auth).member("PreviousAuth", service.previousAuth);
   if (service.isRestricted(service.revision)) json.member("Restricted", true);
@@ -222,7 +223,7 @@ std::optional<Service> decodeService(std::string_view id, uint64_t index, std::s
   service.run = {std::string(base::text(run, "ID")),
                  static_cast<int64_t>(base::number(run, "Scheduled") & UINT32_MAX),
                  static_cast<int64_t>(base::number(run, "Started") & UINT32_MAX),
-                 base::isTrue(run, "Active")};
+                 base::isTrue(run, "Active"), base::number(run, "Placed")};
   return service;
 }
 

@@ -64,6 +64,7 @@ struct ScheduledRun {
   int64_t scheduledAt = 0;  // 0 for a run on request
   int64_t startedAt = 0;
   bool isActive = false;
+  uint64_t placedSlots = 0;  // the slots up to this one have had a task on a node
   bool operator==(const ScheduledRun&) const = default;
 };
 
