@@ -308,6 +308,8 @@ base::Task<> HomeDuties::drill(std::string id) {
 
 // It was adopted only for a move or a restore, or has lost its labels.
 bool HomeDuties::isObsolete(const Volume& volume) const {
+  // After a cluster restore, it has backups but no snapshot yet.
+  if (volume.kind != Volume::Kind::volume && !volume.initializedTargets.empty()) return false;
   return volume.effectiveLabels().empty() && volume.restarts.empty() &&
          volume.holders.size() == volume.holders.count(volume.home) &&
          site_.reports.of(volume).lastSnapshot == 0 && !site_.locks.isHeld("adopt", volume.name) &&

@@ -1,7 +1,7 @@
 #include "storage/restored_volumes.h"
+#include "base/rfc3339.h"
 #include "docker/mount_source.h"
 #include "storage/jobs/groups.h"
-#include "storage/model/dump.h"
 
 namespace storage {
 namespace {
@@ -36,6 +36,7 @@ base::Task<> RestoredVolumes::listBackups(std::map<std::string, std::string> obj
     const std::optional<Volume> old = each.first.starts_with(storedVolumeKind.prefix)
                                           ? decodeVolume(idIn(each.first), each.second)
                                           : std::nullopt;
+    if (old) oldHomes_[old->backupId] = old->home;
     if (!old || old->removed || old->policy.backupTarget != run_.target.name) continue;
     Backed& backed = backups_[old->backupId] = {*old};
     try {
@@ -122,6 +123,46 @@ std::string RestoredVolumes::nodeFor(const std::string& oldHome) {
   return homes_[oldHome] = node;
 }
 
+// Whether a directory of another old node overlaps its path on this node.
+bool RestoredVolumes::isTakenOn(const std::string& node, const Volume& old) const {
+  const auto overlaps = [&old](const Volume& other) {
+    return docker::isWithin(old.directory.path, other.directory.path) ||
+           docker::isWithin(other.directory.path, old.directory.path);
+  };
+  const std::string prefix = site_.peers.nameOf(node) + ":";
+  return std::ranges::any_of(directories_,
+                             [&](const auto& each) {
+                               return each.second.starts_with(prefix) &&
+                                      each.first.home != old.home && overlaps(each.first);
+                             }) ||
+         std::ranges::any_of(site_.volumes.directoriesOn(node), [&](const Volume* each) {
+           const auto home = oldHomes_.find(each->backupId);
+           return home != oldHomes_.end() && home->second != old.home && overlaps(*each);
+         });
+}
+
+// Chooses its node, and returns its name there.
+std::string RestoredVolumes::nameOfDirectory(const Volume& old) {
+  if (const Volume* earlier = withBackupId(site_, old.backupId); earlier && !earlier->removed) {
+    homes_.emplace(old.home, earlier->home);
+    return directories_.emplace_back(old, earlier->name).second;
+  }
+  std::vector<std::string> nodes{nodeFor(old.home)};
+  for (const scheduler::Candidate& each : site_.scheduler.place({}, "").candidates)
+    nodes.push_back(each.id);
+  for (const std::string& node : nodes) {
+    if (isTakenOn(node, old)) continue;
+    homes_[old.home] = node;
+    return directories_.emplace_back(old, site_.peers.nameOf(node) + ":" + old.directory.path)
+        .second;
+  }
+  directories_.emplace_back(old, "");
+  hasLostVolume_ = hasLostVolume_ || !old.policy.backupTarget.empty();
+  throw std::runtime_error(
+      "on every node, its path overlaps a directory of another old node; add a node, and run the "
+      "command again");
+}
+
 // After a take-over, the volume is in production, and its old backups may have expired.
 void RestoredVolumes::keepLiveVolume(const Volume& existing) {
   restoredEarlier_.insert(existing.name);
@@ -149,15 +190,7 @@ base::Task<> RestoredVolumes::restoreVolume(std::string id, std::string value) {
     removed_[old->backupId] = old->name;
   if (!old || old->removed) co_return;
   run_.subject = "volume " + old->name;
-  if (old->isDirectory()) {
-    const Volume* earlier = withBackupId(site_, old->backupId);
-    const bool isHere = earlier && !earlier->removed;
-    if (isHere) homes_.emplace(old->home, earlier->home);
-    directories_.emplace_back(
-        *old, isHere ? earlier->name
-                     : site_.peers.nameOf(nodeFor(old->home)) + ":" + old->directory.path);
-    old->name = directories_.back().second;
-  }
+  if (old->isDirectory()) old->name = nameOfDirectory(*old);
   const Volume* existing = site_.volumes.named(old->name);
   const bool isBack = existing && existing->backupId == old->backupId;
   const std::string& target = old->policy.backupTarget;
@@ -225,26 +258,43 @@ base::Task<> RestoredVolumes::restoreDump(Volume old) {
   const std::string node = existing ? existing->home : nodeFor(old.home);
   co_await site_.peers.call(node, "restore-new", newVolumeRequest(dump));
   snapshots_[old.name] = chosen.id;
-  old.name += "@" + chosen.id;
   run_.job.warnings.push_back(
-      "a dump is not loaded automatically; unless the database has its data "
-      "from a volume or a directory, run: " +
-      loadExample(old));
+      "the dump " + old.name + " of " + base::timeText(chosen.timeMs / 1000) +
+      " is not loaded automatically, and the database's own files may be older or missing; "
+      "\"docker drover volume snapshots " +
+      old.name +
+      "\" prints the command that loads it, which must begin with \"docker drover volume export " +
+      old.name + "@" + chosen.id + "\"");
 }
 
 RestoredVolumes::Binds RestoredVolumes::bindsOf(const std::vector<std::string>& sources,
-                                                const std::string& oldNode) const {
+                                                const std::string& oldNode,
+                                                const std::string& service) {
+  std::set<std::string> homes;
+  for (const auto& [old, name] : directories_) {
+    if (!service.empty() && old.labelSource == "service " + service) homes.insert(old.home);
+  }
+  if (!oldNode.empty()) homes.insert(oldNode);
   Binds binds;
   for (const std::string& each : sources) {
     const std::string source = docker::cleanSource(each);
     bool isBack = !mayHoldUserData(source);
+    std::string home;
     for (const auto& [old, name] : directories_) {
-      if ((!oldNode.empty() && old.home != oldNode) || overlapOf(old, source) != Overlap::inside)
+      if ((!homes.empty() && !homes.contains(old.home)) ||
+          overlapOf(old, source) != Overlap::inside)
         continue;
+      if (name.empty()) {
+        isAnyWaiting_ = true;
+        throw std::runtime_error("its directory " + old.name + " was not restored");
+      }
       const Volume* now = site_.volumes.named(name);
       if (now && binds.node.empty()) binds.node = now->home;
-      if (failed_.contains(name) || !now) binds.missing = name;
       isBack = isRestored(name);
+      // The saved state does not say which of them a task has used.
+      const bool isAmbiguous = !home.empty() && home != old.home;
+      if (!isBack || isAmbiguous) binds.missing = name;
+      home = old.home;
     }
     binds.isWhole = binds.isWhole && isBack;
   }

@@ -30,14 +30,16 @@ class RestoredVolumes {
   void requireVolume(const std::string& name, bool mayStartEmpty);
   void warnOfDifferentBackups(const std::vector<std::string>& names);
 
-  // Where the protected directories behind these bind mounts of an old node are now. `oldNode` is
-  // empty if it is unknown.
+  // Where the protected directories behind these bind mounts of an old node are now. For a service,
+  // `oldNode` is empty, and its name tells the directories of several nodes with one path apart.
+  // Throws if the path of one has the data of another node.
   struct Binds {
     std::string node = {};
     bool isWhole = true;       // no mount with data lacks its files
     std::string missing = {};  // a protected directory that was not restored
   };
-  Binds bindsOf(const std::vector<std::string>& sources, const std::string& oldNode) const;
+  Binds bindsOf(const std::vector<std::string>& sources, const std::string& oldNode,
+                const std::string& service = {});
 
   size_t count() const { return volumes_.size(); }
   bool hasLostVolume() const { return hasLostVolume_; }
@@ -56,6 +58,8 @@ class RestoredVolumes {
   Snapshot matchingBackup(const Volume& old) const;
   base::Task<> restoreDump(Volume old);
   std::string nodeFor(const std::string& oldHome);
+  std::string nameOfDirectory(const Volume& old);
+  bool isTakenOn(const std::string& node, const Volume& old) const;
   base::Task<std::string> create(const Volume& volume, const std::string& node,
                                  const HostDirectory& old);
   void keepLiveVolume(const Volume& existing);
@@ -63,12 +67,14 @@ class RestoredVolumes {
 
   Site& site_;
   RestoreRun& run_;
-  std::map<std::string, std::string> homes_;                 // new nodes, by old node
-  std::map<std::string, Backed> backups_;                    // by backup ID
-  std::map<std::string, std::string> snapshots_;             // the chosen backups, by volume
-  std::map<std::string, std::string> removed_;               // names, by backup ID
-  std::vector<std::pair<Volume, std::string>> directories_;  // each old one, and its name here
-  std::multimap<std::string, HostDirectory> written_;        // what this run has restored, by node
+  std::map<std::string, std::string> homes_;      // new nodes, by old node
+  std::map<std::string, Backed> backups_;         // by backup ID
+  std::map<std::string, std::string> snapshots_;  // the chosen backups, by volume
+  std::map<std::string, std::string> removed_;    // names, by backup ID
+  // Each old directory and its name here, which is empty if no node has its path free.
+  std::vector<std::pair<Volume, std::string>> directories_;
+  std::map<std::string, std::string> oldHomes_;        // by backup ID
+  std::multimap<std::string, HostDirectory> written_;  // what this run has restored, by node
   std::set<std::string> volumes_, failed_;
   std::set<std::string> restoredEarlier_;       // volumes that came from another target
   std::map<std::string, std::string> awaited_;  // the other target, by volume

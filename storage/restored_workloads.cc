@@ -32,7 +32,7 @@ base::Task<> RestoredWorkloads::restoreService(std::string id, std::string value
         missing = each;
     }
     const services::TaskVolumes own = services::volumesOf(*service, task);
-    const RestoredVolumes::Binds binds = volumes_.bindsOf(own.boundData, "");
+    const RestoredVolumes::Binds binds = volumes_.bindsOf(own.boundData, "", service->asked.name);
     volumes_.requireNotAwaited(binds.missing);
     if (!binds.missing.empty()) missing = binds.missing;
     if (binds.node.empty()) continue;

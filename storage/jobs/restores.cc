@@ -210,8 +210,13 @@ base::Task<> Restores::writeAgain(Volume volume, Progress progress) {
   }
   const RestoreSource source =
       co_await findSource(site_, sourceVolumeOf(site_, restore), restore.snapshot);
-  if (restore.isNew && source.snapshot.onNodes.empty())
-    co_return co_await restoreDirectly(volume, source, progress);
+  bool isDirect = restore.isNew && source.snapshot.onNodes.empty();
+  // The backup of an outer directory may have brought the files that this one excludes.
+  if (isDirect && !exclusionsOf(volume).empty()) {
+    const LocatedPath located = co_await locatePath(site_, volume.directory.path);
+    isDirect = located.isEmpty;
+  }
+  if (isDirect) co_return co_await restoreDirectly(volume, source, progress);
   const Staged staged = co_await stage(volume.id, source, progress);
   const std::string error = co_await errorOf(write(volume.id, staged, progress));
   co_await errorOf(discard(staged));
