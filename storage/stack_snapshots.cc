@@ -3,9 +3,45 @@
 #include "base/rfc3339.h"
 #include "docker/mount_source.h"
 #include "storage/inventory.h"
+#include "storage/jobs/label_sources.h"
 #include "storage/jobs/volume_access.h"
 
 namespace storage {
+namespace {
+
+// The restore checks this too, but only after the stack has stopped.
+void refuseOtherWriters(const Site& site, const std::string& stack,
+                        const std::vector<Volume>& volumes) {
+  for (const cluster::Node& node : site.context.nodes.nodes()) {
+    for (const auto& [id, entry] : site.context.index.of(node.id)) {
+      if (entry->second.binds.empty()) continue;
+      const std::optional<User> user = recordedUser(site, *entry);
+      if (user && projectOf(user->labels) != stack) refuseTaskAbove(*user, volumes);
+    }
+  }
+}
+
+// Returns the name of a container of another application that writes the data, if there is one.
+std::string otherWriterOf(const Site& site, const std::string& stack, const std::string& name,
+                          const std::string& home) {
+  const std::optional<cluster::NodeId> node = cluster::NodeId::parse(home);
+  if (!node) return {};
+  for (const auto* entry : recordedUsersOn(site, *node, name)) {
+    const std::optional<User> user = recordedUser(site, *entry);
+    const std::string project = user ? projectOf(user->labels) : stack;
+    if (project != stack && user->writes(name) && (user->isActive() || !project.empty()))
+      return user->name;
+  }
+  return {};
+}
+
+bool belongsTo(const Site& site, const std::string& stack, const std::string& name) {
+  const Volume* managed = site.volumes.named(name);
+  return managed && managed->isDirectory() ? managed->project == stack
+                                           : name.starts_with(stack + "_");
+}
+
+}  // namespace
 
 StackSnapshots::StackSnapshots(Site& site, Operations& operations, HomeRequests& home)
     : site_(site), operations_(operations), home_(home) {
@@ -21,6 +57,13 @@ void StackSnapshots::addVolume(const std::string& name, Data& data) const {
   if (managed && (!managed->policy.isShared || managed->policy.snapshots.isOn() ||
                   managed->policy.backups.isOn())) {
     data.homes[name] = managed->home;
+    const auto hasOwnCopy = [&](const cluster::NodeId& node) {
+      return node.text() != managed->home &&
+             catalog::volumeFactsOn(site_.context.records, node, name).isPerNode;
+    };
+    if (!managed->policy.isShared && std::ranges::any_of(holders, hasOwnCopy))
+      data.leftOut.insert("volume " + name + " on other nodes than " +
+                          site_.peers.nameOf(managed->home));
   } else if (holders.size() == 1 && !managed &&
              !catalog::volumeFactsOn(site_.context.records, *holders.begin(), name).isExternal) {
     data.homes[name] = holders.begin()->text();
@@ -73,6 +116,12 @@ StackSnapshots::Data StackSnapshots::dataOf(const std::string& stack) const {
     }
   }
   for (const auto& [source, node] : binds) addDirectory(node, source, data);
+  std::erase_if(data.homes, [&](const auto& each) {
+    const std::string writer = otherWriterOf(site_, stack, each.first, each.second);
+    if (writer.empty() || belongsTo(site_, stack, each.first)) return false;
+    data.leftOut.insert(each.first + ", to which container " + writer + " writes too");
+    return true;
+  });
   return data;
 }
 
@@ -83,7 +132,7 @@ std::vector<std::string> StackSnapshots::leftOut(const std::string& stack) const
   return sentences;
 }
 
-std::vector<std::string> StackSnapshots::notRestored(
+std::vector<std::string> StackSnapshots::restoreWarnings(
     const std::string& stack, const services::StackSnapshot& snapshot) const {
   Data data = dataOf(stack);
   for (const auto& [name, home] : data.homes) {
@@ -91,6 +140,18 @@ std::vector<std::string> StackSnapshots::notRestored(
     if (!volume || std::ranges::count(snapshot.volumes, volume->id) == 0) data.leftOut.insert(name);
   }
   std::vector<std::string> sentences;
+  for (const std::string& id : snapshot.volumes) {
+    const Volume* volume = site_.volumes.find(id);
+    const std::string writer =
+        volume ? otherWriterOf(site_, stack, volume->name, volume->home) : "";
+    if (writer.empty()) continue;
+    std::erase_if(data.leftOut, [volume](const std::string& each) {
+      return each.starts_with(volume->name + ",");
+    });
+    sentences.push_back("container " + writer + " of another application writes to " +
+                        volume->name +
+                        "; the rollback stops it meanwhile, and undoes its changes too");
+  }
   for (const std::string& each : data.leftOut)
     sentences.push_back("the snapshot lacks " + each.substr(0, each.find("; include it")) +
                         ", which keeps its newer data");
@@ -129,7 +190,7 @@ base::Task<std::string> StackSnapshots::takeHere(std::string request) {
   for (const std::string& id : base::texts(json, "Volumes"))
     volumes.push_back(site_.volumes.get(id));
   std::ranges::sort(volumes, {}, &Volume::id);
-  const Snapshot kind{.id = "", .name = std::string(base::text(json, "Name"))};
+  const Snapshot kind{.id = "", .name = std::string(base::text(json, "Name")), .isOfStack = true};
   const std::string id = co_await operations_.snapshots.take(std::move(volumes), kind, nullptr);
   co_return idRequest(id);
 }
@@ -149,7 +210,8 @@ base::Task<std::vector<RestoreSource>> StackSnapshots::sourcesOf(services::Stack
   co_return sources;
 }
 
-base::Task<std::string> StackSnapshots::describe(services::StackSnapshot snapshot, bool isMember) {
+base::Task<std::string> StackSnapshots::describe(std::string stack,
+                                                 services::StackSnapshot snapshot, bool isMember) {
   const std::vector<RestoreSource> sources = co_await sourcesOf(std::move(snapshot));
   std::vector<Volume> volumes;
   for (const RestoreSource& each : sources) {
@@ -158,12 +220,14 @@ base::Task<std::string> StackSnapshots::describe(services::StackSnapshot snapsho
     requireGrantedDirectory(site_, each.volume, true);
     co_await requireUnprotectedVolume(site_, each.volume.id);
   }
+  refuseOtherWriters(site_, stack, volumes);
   co_return namesOf(volumes) + " as of " + base::timeText(sources.front().snapshot.timeMs / 1000);
 }
 
 base::Task<std::string> StackSnapshots::restoreHere(std::string request) {
   std::vector<RestoreSource> sources =
       co_await sourcesOf(base::decodeJson<services::StackSnapshot>(base::parseJson(request)));
+  sources.front().snapshot.isOfStack = true;
   Job job;
   co_await operations_.rollbacks.rollBack(std::move(sources), job);
   co_return "{}";

@@ -15,10 +15,11 @@ class StackSnapshots : public services::StackData {
   StackSnapshots(Site& site, Operations& operations, HomeRequests& home);
 
   std::vector<std::string> leftOut(const std::string& stack) const override;
-  std::vector<std::string> notRestored(const std::string& stack,
-                                       const services::StackSnapshot& snapshot) const override;
+  std::vector<std::string> restoreWarnings(const std::string& stack,
+                                           const services::StackSnapshot& snapshot) const override;
   base::Task<services::StackSnapshot> take(std::string stack, std::string name) override;
-  base::Task<std::string> describe(services::StackSnapshot snapshot, bool isMember) override;
+  base::Task<std::string> describe(std::string stack, services::StackSnapshot snapshot,
+                                   bool isMember) override;
   base::Task<> restore(services::StackSnapshot snapshot) override;
 
  private:

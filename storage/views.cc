@@ -6,6 +6,7 @@
 #include "docker/merge_json.h"
 #include "storage/inventory.h"
 #include "storage/jobs/directory_adoption.h"
+#include "storage/jobs/dumps.h"
 #include "storage/jobs/groups.h"
 #include "storage/jobs/per_node_volumes.h"
 #include "storage/jobs/targets.h"
@@ -49,6 +50,16 @@ void addNestedMounts(const Site& site, const Volume& volume, std::vector<std::st
   }
 }
 
+void addFurtherSources(const Site& site, const Volume& dump, std::vector<std::string>& warnings) {
+  size_t count = 0;
+  for (const cluster::Node& node : site.context.nodes.nodes())
+    count += dumpSourcesOn(site, node.id, dump.name).size();
+  if (count > 1)
+    warnings.push_back(
+        "only one of its " + std::to_string(count) +
+        " containers is dumped; if their data differs, give each its own service or project");
+}
+
 std::string lastErrorOf(const Volume& volume, const VolumeStatus& status) {
   std::string all = volume.policyError;
   if (!all.empty() && !volume.validLabels.empty() && volume.validLabels != volume.effectiveLabels())
@@ -84,6 +95,7 @@ std::vector<std::string> warningsOf(const Site& site, const Volume& volume,
   if (volume.removed) return all;
   for (const auto& [subject, warning] : status.warnings) all.push_back(warning);
   if (volume.isDirectory()) addNestedMounts(site, volume, all);
+  if (volume.isDump()) addFurtherSources(site, volume, all);
   if (!site.peers.find(volume.home) && !volume.isDump())
     all.push_back(std::string("its home has left the cluster; use \"docker drover volume ") +
                   (volume.isDirectory() ? "restore --to-path\""

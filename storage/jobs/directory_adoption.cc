@@ -4,7 +4,9 @@
 #include "cluster/catalog/unprotected.h"
 #include "docker/mount_source.h"
 #include "labels/protected_label.h"
+#include "labels/update_labels.h"
 #include "storage/jobs/label_sources.h"
+#include "storage/jobs/linked_sources.h"
 #include "storage/jobs/volume_access.h"
 
 namespace storage {
@@ -15,6 +17,13 @@ constexpr std::chrono::minutes examineAgainAfter(10);
 
 std::string unprotectedKey(const std::string& path) {
   return std::string(unprotectedRecords) + base::sha256(path).substr(0, 24);
+}
+
+std::string directorySourceOf(const User& user) {
+  labels::Labels own = user.labels;
+  // An image that Compose has built passes the project's labels on to any container.
+  if (!labels::isComposeReplica(own)) own.erase("com.docker.compose.service");
+  return sourceNameOf(own, user.name);
 }
 
 bool isPrivileged(const Site& site, const User& user) {
@@ -62,10 +71,27 @@ DirectoryAdoption::DirectoryAdoption(Site& site, Adoption& adoption)
                        {[this, wake](const auto& record) {
                           if (catalog::findLabel(record.value.labels, labels::snapshotPathsLabel))
                             hasSeenLabel_ = true;
-                          if (!record.value.binds.empty()) wake(record.owner);
+                          if (record.value.binds.empty()) return;
+                          if (record.owner == site_.context.nodes.self())
+                            noteState(record.name, record.value);
+                          wake(record.owner);
                         },
-                        [wake](const cluster::NodeId& owner, const std::string&) { wake(owner); }});
+                        [this, wake](const cluster::NodeId& owner, const std::string& id) {
+                          running_.erase(id);
+                          wake(owner);
+                        }});
   site.volumes.onChange([this] { controller_.wake(); });
+}
+
+// The engine follows links and mounts when a container starts.
+void DirectoryAdoption::noteState(const std::string& id, const catalog::ContainerFacts& facts) {
+  if (!facts.running) running_.erase(id);
+  if (!facts.running || !running_.insert(id).second) return;
+  for (const std::string& each : facts.binds) {
+    const std::string source = docker::cleanSource(each);
+    site_.realSources.erase(source);
+    if (examined_.contains(source)) examined_[source].until = site_.context.loop.now();
+  }
 }
 
 // A further container on a directory must not replace the policy that it has.
@@ -86,7 +112,7 @@ DirectoryAdoption::Survey DirectoryAdoption::survey() const {
     if (entry->second.state == "created" || entry->second.binds.empty()) continue;
     const std::optional<User> user = recordedUser(site_, *entry);
     if (!user || isOneOff(user->labels)) continue;
-    User& known = newest.emplace(sourceNameOf(user->labels, user->name), *user).first->second;
+    User& known = newest.emplace(directorySourceOf(*user), *user).first->second;
     if (std::pair(user->created, user->isActive()) > std::pair(known.created, known.isActive()))
       known = *user;
   }
@@ -119,7 +145,9 @@ const Volume* DirectoryAdoption::objectAt(const std::string& path) const {
   const auto examined = examined_.find(path);
   for (const Volume* each : site_.volumes.directoriesOn(site_.peers.self())) {
     const HostDirectory& place = each->directory;
+    const auto link = place.links.find(path);
     if (place.path == path || place.realPath == path ||
+        (link != place.links.end() && link->second == place.realPath) ||
         (examined != examined_.end() && examined->second.realPath == place.realPath))
       return each;
   }
@@ -142,6 +170,7 @@ void DirectoryAdoption::reconcile() {
   if (!site_.context.leadership.isSynced(site_.context.leadership.enteredAt() +
                                          std::chrono::seconds(10)))
     return controller_.wakeAfter(std::chrono::seconds(1));
+  if (!areLinksCurrent(site_)) chores_.run("follow the links of bind mounts", followLinks(site_));
   const Survey found = survey();
   std::erase_if(examined_, [&](const auto& each) { return !found.wanted.contains(each.first); });
   std::map<const Volume*, Wanted> selected;
@@ -191,7 +220,8 @@ base::Task<> DirectoryAdoption::examine(std::string path, Wanted wanted) {
       co_return co_await base::sleepFor(site_.context.loop, milliseconds(200));
     const Volume* outer = objectAt(each);
     isCovered =
-        isCovered || (outer && overlapOf(*outer, located.directory.realPath) == Overlap::inside);
+        isCovered || (outer && outer->directory.mountPoint == located.directory.mountPoint &&
+                      overlapOf(*outer, located.directory.realPath) == Overlap::inside);
   }
   if (!isCovered && located.refusal.empty()) {
     Volume directory;

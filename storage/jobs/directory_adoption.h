@@ -47,6 +47,7 @@ class DirectoryAdoption {
     std::map<std::string, std::string> sources;
   };
   static void prefer(Wanted& known, Wanted other, const Volume* object);
+  void noteState(const std::string& id, const catalog::ContainerFacts& facts);
   Survey survey() const;
   const Volume* objectAt(const std::string& path) const;
   void reconcile();
@@ -63,6 +64,7 @@ class DirectoryAdoption {
   };
   std::map<std::string, Examined> examined_;  // the paths without an object of their own
   std::set<std::string> published_;
+  std::set<std::string> running_;  // the IDs of this node's containers with bind mounts
   Chores chores_;
   catalog::Controller controller_;
 };

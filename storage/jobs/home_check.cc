@@ -4,6 +4,7 @@
 #include "docker/status_text.h"
 #include "storage/jobs/bound_directory.h"
 #include "storage/jobs/host_paths.h"
+#include "storage/jobs/linked_sources.h"
 #include "storage/jobs/per_node_volumes.h"
 #include "storage/jobs/users.h"
 #include "storage/model/loss.h"
@@ -104,7 +105,10 @@ base::Task<std::string> checkHome(Site& site, std::string id) {
     co_return std::string();
   }
   PathCheck path;
-  if (before.isDirectory()) path = co_await checkPath(site, before);
+  if (before.isDirectory()) {
+    if (!areLinksCurrent(site)) co_await errorOf(followLinks(site));
+    path = co_await checkPath(site, before);
+  }
   if (!path.loss.empty()) {
     const Loss loss{path.loss, base::unixTime()};
     if (isUnmounted(loss.reason)) site.unmountedAt[id] = loss.since;

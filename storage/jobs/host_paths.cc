@@ -9,11 +9,13 @@
 #include "labels/text.h"
 #include "storage/model/bind_mounts.h"
 #include "storage/replication/home.h"
+#include "storage/replication/locate.h"
 
 namespace storage {
 namespace {
 
 constexpr size_t maxLocateOutput = 1024 * 1024, maxNestedMounts = 100;
+constexpr std::chrono::minutes locateWithin(1);
 
 base::Task<Workers::JobWorker> startHostWorker(Site& site, bool isReadOnly) {
   return site.workers.startJob(site.peers.self(),
@@ -30,6 +32,7 @@ base::Task<LocatedPath> locateWith(Worker worker, std::string path) {
       std::move(worker), words("locate", std::string("root=") + targetPath, "path=" + path));
   std::string output;
   exec->readInto(std::bind_front(appendLocated, std::ref(output)));
+  exec->failAfter(locateWithin, "the file system of " + path + " does not respond");
   const Report report = co_await exec->expect("located");
   co_await exec->expect("exit");
   LocatedPath located{{path},
@@ -92,10 +95,15 @@ std::string whyElsewhere(const HostDirectory& was, const HostDirectory& now,
   return {};
 }
 
-// Returns 0 if droverd cannot see the directory at its place. Blocks.
+// Returns 0 unless droverd sees the directory at its place, with the same mounts below it. Blocks.
 uint64_t identityAsSeenHere(const HostDirectory& directory) {
   try {
     if (std::filesystem::canonical(directory.path) != directory.realPath) return 0;
+    std::vector<std::string> mounts;
+    for (const std::string& each : replication::mountPointsBelow(directory.realPath)) {
+      if (!each.empty()) mounts.push_back(directory.realPath + each);
+    }
+    if (mounts != directory.mounts) return 0;
     return replication::identityOf(directory.realPath).value_or(0);
   } catch (const std::exception&) {
     return 0;
@@ -104,6 +112,7 @@ uint64_t identityAsSeenHere(const HostDirectory& directory) {
 
 base::Task<> recordPlace(Site& site, std::string id, HostDirectory directory) {
   Directory::Change change = [&](Volume& each) {
+    directory.links = each.directory.links;
     if (!site.isHome(each) || each.directory == directory) return false;
     defineDirectory(each, directory);
     return true;
@@ -135,6 +144,23 @@ base::Task<LocatedPath> locatePath(Site& site, std::string path) {
   co_return located;
 }
 
+base::Task<std::map<std::string, std::string>> realPathsOf(Site& site,
+                                                           std::set<std::string> paths) {
+  const Workers::JobWorker worker = co_await startHostWorker(site, true);
+  std::map<std::string, std::string> found;
+  for (const std::string& path : paths) {
+    try {
+      const LocatedPath located = co_await locateWith(*worker, path);
+      found[path] = located.directory.realPath;
+    } catch (const std::exception& error) {
+      site.context.log.warn("cannot resolve a bind mount",
+                            {{"path", path}, {"reason", error.what()}});
+      found[path] = path;
+    }
+  }
+  co_return found;
+}
+
 base::Task<> createDirectory(Site& site, LocatedPath located) {
   if (!located.refusal.empty()) throw base::ApiError(409, located.refusal);
   if (located.exists) co_return;
@@ -150,7 +176,8 @@ base::Task<PathCheck> checkPath(Site& site, Volume volume) {
     const uint64_t seen = co_await base::offload(site.context.loop, std::move(look));
     if (seen != 0 && seen == site.reports.of(volume).identity) co_return PathCheck{"", seen};
   }
-  const LocatedPath now = co_await locatePath(site, volume.directory.path);
+  LocatedPath now = co_await locatePath(site, volume.directory.path);
+  now.directory.links = volume.directory.links;
   const std::string node = site.peers.nameOf(volume.home);
   PathCheck check{whyElsewhere(volume.directory, now.directory, node), now.identity};
   if (check.loss.empty() && !now.isDirectory) check.loss = "it is missing on node " + node;

@@ -3,7 +3,8 @@
 // Looks at directories of this host. droverd's own view of the file system may differ from the
 // engine's, so a helper container resolves the paths.
 
-#include <optional>
+#include <map>
+#include <set>
 #include <string>
 
 #include "storage/model/target.h"
@@ -20,6 +21,8 @@ struct LocatedPath {
 };
 // Throws base::ApiError for a path that is not absolute.
 base::Task<LocatedPath> locatePath(Site& site, std::string path);
+// Returns each path without its links. One that cannot be examined stands for itself.
+base::Task<std::map<std::string, std::string>> realPathsOf(Site& site, std::set<std::string> paths);
 // Creates the directory if it is missing. Throws base::ApiError with its refusal.
 base::Task<> createDirectory(Site& site, LocatedPath located);
 

@@ -114,7 +114,7 @@ base::Task<bool> saveReplicas(Site& site, std::vector<Volume> volumes, Snapshot 
   snapshot.isDiverged = snapshot.isDiverged || areTorn(copies);
   for (const Volume& each : volumes) {
     for (const std::string& node : newest[each.id].nodes)
-      co_await saveReplica(site, each, node, storedFor(each, snapshot));
+      co_await saveReplica(site, each, node, storedFor(site, each, snapshot));
   }
   co_return !volumes.empty();
 }

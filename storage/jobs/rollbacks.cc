@@ -57,7 +57,8 @@ base::Task<> Rollbacks::rollBack(std::vector<RestoreSource> sources, Job& job) {
     members.push_back(each.volume.backupId);
   }
   const std::string id = catalog::randomId();
-  const Snapshot safety{newSnapshotId(), 0, datedName(beforeRestoreName)};
+  Snapshot safety{newSnapshotId(), 0, datedName(beforeRestoreName)};
+  safety.isOfStack = sources.front().snapshot.isOfStack;
   std::map<std::string, std::string> requests;
   for (const auto& [node, ids] : idsByHome(volumes)) {
     base::JsonWriter json;
@@ -131,6 +132,7 @@ std::vector<Volume> Rollbacks::volumesOf(const Part& part) const {
 base::Task<> Rollbacks::check(Part& part) {
   for (const Volume& each : volumesOf(part)) refuseUnboundTasks(site_, each);
   const std::vector<User> users = co_await usersOf(site_, volumesOf(part));
+  for (const User& each : users) refuseTaskAbove(each, volumesOf(part));
   co_await requireRestartable(site_, users);
   for (const std::string& id : part.ids) co_await checkHome(site_, id);
   const std::vector<Volume> volumes = volumesOf(part);

@@ -28,7 +28,14 @@ base::Task<> prepareFirstRepositories(Site& site, std::vector<Volume> volumes,
 
 }  // namespace
 
-Snapshot storedFor(const Volume& volume, Snapshot snapshot) {
+Snapshot storedFor(const Site& site, const Volume& volume, Snapshot snapshot) {
+  // A restore of one volume must not roll back the whole stack.
+  if (snapshot.isOfStack) {
+    const std::vector<Volume> group = snapshotGroupOf(site, volume);
+    std::erase_if(snapshot.with, [&group](const std::string& each) {
+      return std::ranges::count(group, each, &Volume::backupId) == 0;
+    });
+  }
   std::erase(snapshot.with, volume.backupId);
   return snapshot;
 }
@@ -162,7 +169,7 @@ base::Task<> Snapshots::takePart(Progress progress, Party& party, std::string re
   part.group = capturableGroups(part.ids);
   if (part.group.front().isDump()) {
     part.snapshot.timeMs = base::unixTime<milliseconds>();
-    co_await dumps_.save(part.group.front(), storedFor(part.group.front(), part.snapshot),
+    co_await dumps_.save(part.group.front(), storedFor(site_, part.group.front(), part.snapshot),
                          part.progress);
   } else {
     co_await hooks_.around(part.group, capture(part, party));
@@ -229,7 +236,7 @@ base::Task<> Snapshots::saveDirectly(Capture& capture, const SyncRound& round,
   noteCaptureTime(capture.snapshot, round);
   for (const Volume& each : volumes)
     co_await saveSnapshot(site_, each, site_.peers.self(), "/data",
-                          storedFor(each, capture.snapshot), capture.progress);
+                          storedFor(site_, each, capture.snapshot), capture.progress);
 }
 
 base::Task<> Snapshots::startSavings(Capture& capture, SyncRound& round) {
@@ -241,7 +248,7 @@ base::Task<> Snapshots::startSavings(Capture& capture, SyncRound& round) {
       if (lane.transfer->applied["postponed"])
         throw std::runtime_error("an earlier snapshot is still being saved");
       Repository repository = co_await prepareRepository(site_, lane.volume, lane.node);
-      const Snapshot stored = storedFor(lane.volume, capture.snapshot);
+      const Snapshot stored = storedFor(site_, lane.volume, capture.snapshot);
       std::unique_ptr<Exec> process =
           co_await repository.startBackup(storePath, lane.volume, stored, capture.progress);
       capture.savings.push_back({lane.volume.id, std::move(repository), std::move(process)});

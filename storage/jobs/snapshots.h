@@ -73,6 +73,6 @@ class Snapshots {
 };
 
 // Returns the snapshot as one of its volumes stores it, given `with` for the whole group.
-Snapshot storedFor(const Volume& volume, Snapshot snapshot);
+Snapshot storedFor(const Site& site, const Volume& volume, Snapshot snapshot);
 
 }  // namespace storage

@@ -253,6 +253,17 @@ base::Task<> requireRestartable(Site& site, std::vector<User> users) {
   }
 }
 
+void refuseTaskAbove(const User& user, const std::vector<Volume>& volumes) {
+  const auto service = user.labels.find("com.docker.swarm.service.name");
+  if (service == user.labels.end() || !user.isTask() || !user.isActive()) return;
+  for (const Volume& each : volumes) {
+    if (hasName(user.reached, each.name) && !user.writes(each.name))
+      throw base::ApiError(
+          409, "service " + service->second + " mounts a directory above " + each.name +
+                   ", and a restore cannot stop it; stop its stack or scale it to 0 first");
+  }
+}
+
 base::Task<> startFollowers(Site& site, std::vector<Follower> containers) {
   std::string firstError;
   for (const Follower& each : containers) {

@@ -53,6 +53,9 @@ std::vector<std::string> idsOf(const std::vector<Volume>& volumes);
 base::Task<> stopUsers(Site& site, std::vector<Volume> volumes, std::vector<Follower> containers);
 // Throws base::ApiError if stopping one of them would remove it, as with --rm.
 base::Task<> requireRestartable(Site& site, std::vector<User> users);
+// Throws base::ApiError for a running task that can write to one of the volumes through a directory
+// above it, because a restore does not stop that.
+void refuseTaskAbove(const User& user, const std::vector<Volume>& volumes);
 // Starts those that ran and still exist.
 base::Task<> startFollowers(Site& site, std::vector<Follower> containers);
 

@@ -46,9 +46,33 @@ std::string exclusionsBelow(const std::string& source, const labels::PathSelecti
   return list;
 }
 
+std::string_view withoutLinks(const HostDirectory& directory, std::string_view source) {
+  const auto link = directory.links.find(std::string(source));
+  return link == directory.links.end() ? source : link->second;
+}
+
+bool isRelated(const HostDirectory& directory, const std::string& path) {
+  return docker::isWithin(path, directory.path) || docker::isWithin(path, directory.realPath) ||
+         docker::isWithin(directory.path, path) || docker::isWithin(directory.realPath, path);
+}
+
 }  // namespace
 
+std::map<std::string, std::string> linksOf(const HostDirectory& directory,
+                                           const std::map<std::string, std::string>& realSources) {
+  constexpr size_t maxLinks = 100;
+  std::map<std::string, std::string> links;
+  for (const auto& [source, real] : realSources) {
+    // Whether the directory's own path leads elsewhere decides if it is lost.
+    if (source != real && source != directory.path && links.size() < maxLinks &&
+        (isRelated(directory, source) || isRelated(directory, real)))
+      links.emplace(source, real);
+  }
+  return links;
+}
+
 std::string pathInside(const HostDirectory& directory, std::string_view source) {
+  source = withoutLinks(directory, source);
   const std::string& root =
       docker::isWithin(source, directory.path) ? directory.path : directory.realPath;
   return std::string(source.substr(std::min(root.size() + 1, source.size())));
@@ -56,6 +80,7 @@ std::string pathInside(const HostDirectory& directory, std::string_view source) 
 
 Overlap overlapOf(const Volume& volume, std::string_view source) {
   const HostDirectory& directory = volume.directory;
+  source = withoutLinks(directory, source);
   if (docker::isWithin(source, directory.path) || docker::isWithin(source, directory.realPath)) {
     const std::string path = pathInside(directory, source);
     const bool isLeftOut =

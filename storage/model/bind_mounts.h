@@ -24,6 +24,10 @@ Overlap overlapOf(const Volume& directory, std::string_view source);
 // Returns the path of a mount that is inside, relative to the directory.
 std::string pathInside(const HostDirectory& directory, std::string_view source);
 
+// Returns the value of HostDirectory::links. `realSources` has the real path of each bind mount.
+std::map<std::string, std::string> linksOf(const HostDirectory& directory,
+                                           const std::map<std::string, std::string>& realSources);
+
 // Returns false for sockets, devices and the directories of the operating system.
 bool mayHoldUserData(std::string_view source);
 

@@ -126,6 +126,7 @@ bool outweighsNewest(const Snapshot& dump, const SnapshotList& all) {
 void writeSnapshot(base::JsonWriter& json, const Snapshot& snapshot) {
   json.object().member("ID", snapshot.id).member("Name", snapshot.name);
   json.member("Manual", snapshot.isManual).member("Size", snapshot.size);
+  json.member("OfStack", snapshot.isOfStack);
   json.members("Nodes", snapshot.onNodes).members("Targets", snapshot.onTargets).endObject();
 }
 
@@ -135,7 +136,8 @@ Snapshot readSnapshot(const rapidjson::Value& json) {
           .isManual = base::isTrue(json, "Manual"),
           .size = base::number(json, "Size"),
           .onNodes = base::textMap(json, "Nodes"),
-          .onTargets = base::textMap(json, "Targets")};
+          .onTargets = base::textMap(json, "Targets"),
+          .isOfStack = base::isTrue(json, "OfStack")};
 }
 
 bool isPlainName(std::string_view name) {

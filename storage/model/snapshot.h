@@ -33,6 +33,8 @@ struct Snapshot {
   std::map<std::string, std::string> damagedOn = {};  // by target; these are not in onTargets
   // The name of a volume of its group that lacks it, as far as that was examined.
   std::string lackedBy = {};
+  // It is being taken of a whole stack, whose volumes need not be one group. This is not stored.
+  bool isOfStack = false;
 
   // It has the data that a rollback has replaced.
   bool isReplaced() const { return name.starts_with(beforeRestoreName); }

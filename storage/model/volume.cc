@@ -80,7 +80,8 @@ void readDefinition(Volume& volume) {
     volume.kind = Volume::Kind::directory;
     volume.directory = {std::string(base::text(*each, "Path")),
                         std::string(base::text(*each, "RealPath")),
-                        std::string(base::text(*each, "MountPoint")), base::texts(*each, "Mounts")};
+                        std::string(base::text(*each, "MountPoint")), base::texts(*each, "Mounts"),
+                        base::textMap(*each, "Links")};
   } else if (const rapidjson::Value* dump = base::member(json, "Dump")) {
     volume.kind = Volume::Kind::dump;
     volume.dumpPreset = base::text(*dump, "Preset");
@@ -96,6 +97,7 @@ void defineDirectory(Volume& volume, HostDirectory directory) {
   json.member("type", "none").member("o", "bind").member("device", directory.realPath).endObject();
   json.object("Directory").member("Path", directory.path).member("RealPath", directory.realPath);
   json.member("MountPoint", directory.mountPoint).members("Mounts", directory.mounts);
+  json.members("Links", directory.links);
   volume.definition = json.endObject().endObject().text();
   volume.kind = Volume::Kind::directory;
   volume.directory = std::move(directory);

@@ -89,6 +89,8 @@ struct HostDirectory {
   std::string realPath = {};             // without links
   std::string mountPoint = {};           // of the file system that holds it
   std::vector<std::string> mounts = {};  // the mount points below it, which are not followed
+  // The real paths of the bind mounts that a link leads into it or out of it, by their source.
+  std::map<std::string, std::string> links = {};
   bool operator==(const HostDirectory&) const = default;
 };
 

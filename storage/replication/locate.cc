@@ -6,7 +6,6 @@
 #include <deque>
 #include <filesystem>
 #include <fstream>
-#include <set>
 #include <sstream>
 
 #include "storage/replication/home.h"
@@ -56,7 +55,14 @@ bool isAtOrBelow(const std::string& path, const std::string& directory) {
   return (path + "/").starts_with(directory + "/");
 }
 
-// Returns them relative to `root`, and that itself as an empty string.
+bool hasOnlyLostAndFound(const std::string& directory) {
+  return std::ranges::all_of(readNames(openDirectory(directory).get()), [&](const auto& name) {
+    return name == "lost+found" && fs::is_empty(directory + "/lost+found");
+  });
+}
+
+}  // namespace
+
 std::set<std::string> mountPointsBelow(const std::string& root) {
   std::set<std::string> points;
   std::ifstream mounts("/proc/self/mountinfo");
@@ -68,14 +74,6 @@ std::set<std::string> mountPointsBelow(const std::string& root) {
   }
   return points;
 }
-
-bool hasOnlyLostAndFound(const std::string& directory) {
-  return std::ranges::all_of(readNames(openDirectory(directory).get()), [&](const auto& name) {
-    return name == "lost+found" && fs::is_empty(directory + "/lost+found");
-  });
-}
-
-}  // namespace
 
 void locate(const Channel& channel, const std::string& root, const std::string& path) {
   const std::string real = withoutLinks(root, path);

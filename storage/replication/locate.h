@@ -2,11 +2,15 @@
 
 // Examines a path of the host, in a worker that has the host's whole file system mounted.
 
+#include <set>
 #include <string>
 
 #include "storage/replication/channel.h"
 
 namespace replication {
+
+// Returns them relative to `root`, and that itself as an empty string.
+std::set<std::string> mountPointsBelow(const std::string& root);
 
 // Resolves `path` as the host would, with `root` as its root directory, and reports "located". It
 // writes these paths of the host to the output, each followed by a null byte: the path without

@@ -88,6 +88,8 @@ struct Site {
   Reports reports;
   // When each directory was last found on another file system than its own, by ID.
   std::map<std::string, int64_t> unmountedAt;
+  // Where the bind mounts of this node's containers lead, as far as that was examined.
+  std::map<std::string, std::string> realSources;
 };
 
 }  // namespace storage

@@ -68,3 +68,29 @@ def test_a_deploy_changes_nothing_if_its_snapshot_fails(site, shop, tmp_path):
     shop("v3")
     site.drover("stack", "rollback", "shop", "--with-data", "--force")
     assert schemas(site) == [["v1", "v2", "v2"]] * 2
+
+
+def test_one_volume_of_a_stack_is_restored_alone(site, shop):
+    shop("v1", "--snapshot")
+    shop.directory.awaits(bool, "the directory is adopted")
+    shop("v2")
+    assert shop.directory.name not in Volume(site, "shop_data").do("restore", "--force")
+    eventually(lambda: Volume(site, "shop_data").read("schema").split() == ["v1", "v2"], "the task runs again")
+    assert stacks.run_in(site.via, "shop_web", "cat /data/schema").split() == ["v1", "v2"]
+
+
+def test_a_rollback_spares_the_volume_of_another_application(site, shop, tmp_path):
+    site.docker("run", "-d", "--init", "--name=owner", "-vdocuments:/data", "busybox", "sleep", "1d")
+
+    def deploy(version):
+        service = {"image": "busybox", "init": True, "command": ["sleep", version],
+                   "volumes": ["documents:/in", "state:/state"]}  # fmt: skip
+        file = {"services": {"scan": service}, "volumes": {"documents": {"external": True}, "state": {}}}
+        stacks.write(tmp_path / "scan", {"compose.yml": json.dumps(file)})
+        return stacks.deploy(site.via, "scan", "-c", tmp_path / "scan/compose.yml", "--snapshot")
+
+    deploy("1d")
+    assert "container owner writes too" in "".join(deploy("2d"))
+    site.docker("exec", "owner", "touch", "/data/contract")
+    assert "restore scan_state as of" in site.drover("stack", "rollback", "scan", "--with-data", "--force")
+    assert site.docker("exec", "owner", "ls", "/data") == "contract"

@@ -239,6 +239,9 @@ def test_a_cluster_restore_brings_back_a_directory_and_those_inside_it(site, lab
     target = Directory(lab, tmp_path)
     key = site.drover("backup", "target", "add", "offsite", target.url)
     folders = [folder, folder / "uploads", folder / "uploads/2026", folder / "db"]
+    excluded = {"db": ["--label=snapshot.exclude=/media"]}
+    (folder / "db/media").mkdir(parents=True)
+    (folder / "db/media/film").touch()
     for each in folders:
         each.mkdir(exist_ok=True)
         (each / "file").write_text("old")
@@ -247,7 +250,7 @@ def test_a_cluster_restore_brings_back_a_directory_and_those_inside_it(site, lab
         name = f"{site.nodes[-1].name}:{each}"
         (each / "file").write_text(each.name)
         (each / "deleted").unlink()
-        site.drover("volume", "add", name, "--label=backup.target=offsite")
+        site.drover("volume", "add", name, "--label=backup.target=offsite", *excluded.get(each.name, ()))
         Volume(site, name).snapshot("--backup")
     before = tree(folder)
 
@@ -328,3 +331,67 @@ def test_a_disk_that_is_back_counts_only_after_its_writers_have_restarted(site, 
         site.docker("rm", "--force", app.container)
     finally:
         on_host(node, "busybox", "umount", "-l", disk)
+
+
+def test_a_disk_that_is_mounted_below_a_directory_later_gets_its_own_snapshots(site, folder):
+    node, media = site.nodes[-1], folder / "media"
+    media.mkdir()
+    arguments = (site, folder, SELECTS | {"snapshot.paths": "all"}, f"-v{media}:/media")
+    app = Bound(*arguments)
+    app.snapshot()
+    site.docker("rm", "--force", app.container)
+    on_host(node, "mount", "-t", "tmpfs", "-o", "size=8m", "tmpfs", media)
+    try:
+        app.snapshot()
+        assert "lack the file system" in str(app.status()["Warnings"])
+        Bound(*arguments)
+        Volume(site, f"{node.name}:{media}").awaits(lambda status: status["State"] == "ready", "the disk is adopted")
+    finally:
+        on_host(node, "busybox", "umount", "-l", media)
+
+
+def test_a_bind_mount_counts_where_its_link_leads(site, folder, tmp_path):
+    (tmp_path / "photos").mkdir()
+    (folder / "photos").symlink_to(tmp_path / "photos")
+    (tmp_path / "alias").symlink_to(folder)
+    app = Bound(site, folder, SELECTS, f"-v{folder}/photos:/photos")
+    eventually(lambda: f"{app.name}/photos" in inventory(site), "the link's target is listed as unprotected")
+
+    other = Bound(site, tmp_path / "alias", {}, f"--label=io.drover.node={app.node.name}")
+    started = ("inspect", "--format={{.State.StartedAt}}", other.container)
+    before = site.docker(*started)
+    app.snapshot()
+    app.do("restore", "--force")
+    assert site.docker(*started) != before and other.name not in inventory(site)
+
+
+def test_a_restore_is_refused_while_a_service_can_write_above_the_directory(site, folder):
+    app = Bound(site, folder)
+    app.snapshot()
+    site.docker("service", "create", "--quiet", "--init", "--no-resolve-image", "--name=files",
+                f"--constraint=node.hostname=={app.node.name}", f"--mount=type=bind,src={folder.parent},dst=/srv",
+                "busybox", "sleep", "1d")  # fmt: skip
+    assert "service files mounts a directory above" in app.refuses("restore", "--force")
+    assert state(app.node, app.container) == "running"
+
+
+def test_a_cluster_restore_gives_no_container_the_directory_of_another_node(site, lab, folder, tmp_path):
+    """The lab's hosts share their files, so two old nodes can have the same path."""
+    target = Directory(lab, tmp_path)
+    key = site.drover("backup", "target", "add", "offsite", target.url)
+    (folder / "file").touch()
+    for node in site.nodes[:2]:
+        policy = {"node": node.name, "snapshot.paths": "/data", "backup.target": "offsite"}
+        site.docker("run", "-d", "--init", f"--name=on-{node.name}", f"-v{folder}:/data", *labels(policy),
+                    "busybox", "sleep", "1d")  # fmt: skip
+        directory = Volume(site, f"{node.name}:{folder}")
+        directory.awaits(lambda status: status["State"] == "ready", "the directory is adopted")
+        directory.snapshot("--backup")
+
+    site.destroy()
+    shutil.rmtree(folder)
+    for node in site.nodes[1:]:
+        site.docker("node", "update", "--availability=drain", node.name)
+    warnings = plugin.run(site.via, "backup", "restore-cluster", target.url, "--key-file=-", input=key.encode(),
+                          status=1, timeout=120)[1]  # fmt: skip
+    assert "add a node" in warnings and len(site.docker("ps", "--all", "--quiet").split()) == 1

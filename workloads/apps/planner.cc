@@ -331,7 +331,7 @@ base::Task<api::Plan> Planner::rollBack(DeployRequest request, std::optional<uin
   draft.revision.takesSnapshots = current.takesSnapshots;
   if (request.restoresData) {
     draft.revision.restores = draft.stack.dataAfter(earlier->number);
-    std::ranges::move(site_.data.notRestored(request.stack, *draft.revision.restores),
+    std::ranges::move(site_.data.restoreWarnings(request.stack, *draft.revision.restores),
                       std::back_inserter(draft.plan.warnings));
   }
   draft.content = stacks_.content(*earlier);
@@ -352,7 +352,8 @@ base::Task<api::Plan> Planner::rollBack(DeployRequest request, std::optional<uin
   std::optional<std::string> restoredData;
   try {
     if (draft.revision.restores)
-      restoredData = co_await site_.data.describe(*draft.revision.restores, request.isRestricted);
+      restoredData = co_await site_.data.describe(request.stack, *draft.revision.restores,
+                                                  request.isRestricted);
     co_await builds_.requireImages(draft.content.specs);
     co_await plan(request, draft);
     if (!request.isDryRun) co_await store(request, draft);

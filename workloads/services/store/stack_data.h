@@ -24,13 +24,15 @@ class StackData {
 
   // Returns a sentence for each piece of the stack's data that a snapshot would leave out.
   virtual std::vector<std::string> leftOut(const std::string& stack) const = 0;
-  // The same for the data that a restore of this snapshot would leave as it is.
-  virtual std::vector<std::string> notRestored(const std::string& stack,
-                                               const StackSnapshot& snapshot) const = 0;
+  // The same for the data that a restore of this snapshot would leave as it is, or would take from
+  // another application.
+  virtual std::vector<std::string> restoreWarnings(const std::string& stack,
+                                                   const StackSnapshot& snapshot) const = 0;
   // The ID is empty if the stack has no data.
   virtual base::Task<StackSnapshot> take(std::string stack, std::string name) = 0;
   // Checks that the snapshot can be restored, and returns the names of its volumes and its time.
-  virtual base::Task<std::string> describe(StackSnapshot snapshot, bool isMember) = 0;
+  virtual base::Task<std::string> describe(std::string stack, StackSnapshot snapshot,
+                                           bool isMember) = 0;
   // No task may use the volumes. An error with status 503 means that some volumes may be written
   // already, so that the call has to be repeated.
   virtual base::Task<> restore(StackSnapshot snapshot) = 0;
