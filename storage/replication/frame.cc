@@ -21,7 +21,7 @@ size_t writeFrame(int fd, FrameType type, std::string_view payload) {
   return frame.size();
 }
 
-std::optional<Frame> readFrame(int fd) {
+std::optional<FrameHead> readFrameHead(int fd) {
   std::array<char, 5> head{};
   const size_t got = readFully(fd, head);
   if (got == 0) return std::nullopt;
@@ -29,8 +29,14 @@ std::optional<Frame> readFrame(int fd) {
   size_t size = 0;
   for (size_t i = 4; i > 0; i--) size = size << 8 | static_cast<uint8_t>(head[i]);
   if (size > maxFrame) throwMalformed("a frame is too large");
-  Frame frame{static_cast<FrameType>(head[0]), std::string(size, '\0')};
-  if (readFully(fd, frame.payload) < size) throwMalformed("it ends within a frame");
+  return FrameHead{static_cast<FrameType>(head[0]), size};
+}
+
+std::optional<Frame> readFrame(int fd) {
+  const std::optional<FrameHead> head = readFrameHead(fd);
+  if (!head) return std::nullopt;
+  Frame frame{head->type, std::string(head->size, '\0')};
+  if (readFully(fd, frame.payload) < head->size) throwMalformed("it ends within a frame");
   return frame;
 }
 

@@ -23,6 +23,10 @@ enum class FrameType : char {
 
 inline constexpr size_t maxFrame = 4 * 1024 * 1024;  // bytes of payload, also when decompressed
 
+struct FrameHead {
+  FrameType type;
+  size_t size;  // of the payload
+};
 struct Frame {
   FrameType type;
   std::string payload;
@@ -38,6 +42,8 @@ inline std::string encodeFrame(FrameType type, std::string_view payload) {
 size_t writeFrame(int fd, FrameType type, std::string_view payload = {});
 // Returns nothing at the end of the input. Throws for a frame that is incomplete or too large.
 std::optional<Frame> readFrame(int fd);
+// The same, but it leaves the payload unread.
+std::optional<FrameHead> readFrameHead(int fd);
 // The same, but throws at the end of the input.
 Frame nextFrame(int fd);
 // Returns the payload of the next frame. Throws if it has another type.

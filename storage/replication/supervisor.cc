@@ -133,11 +133,17 @@ int supervise(const Channel& channel, const SuperviseOptions& options) {
 void feed() {
   constexpr int pipeBytes = 1024 * 1024;
   for (const int each : {passedInput, STDOUT_FILENO}) ::fcntl(each, F_SETPIPE_SZ, pipeBytes);
-  for (Frame frame = nextFrame(passedInput); frame.type != FrameType::end;
-       frame = nextFrame(passedInput)) {
-    if (frame.type != FrameType::data) throwMalformed("unexpected frame");
-    writeFully(STDOUT_FILENO, frame.payload);
+  while (const std::optional<FrameHead> head = readFrameHead(passedInput)) {
+    if (head->type == FrameType::end) return;
+    if (head->type != FrameType::data) throwMalformed("unexpected frame");
+    for (size_t left = head->size; left > 0;) {
+      const ssize_t moved = ::splice(passedInput, nullptr, STDOUT_FILENO, nullptr, left, 0);
+      if (moved == 0) throwMalformed("it ends within a frame");
+      if (moved < 0 && errno != EINTR) throwErrno("pass the dump on");
+      if (moved > 0) left -= static_cast<size_t>(moved);
+    }
   }
+  throw std::runtime_error("the dump ended early");
 }
 
 }  // namespace replication
