@@ -57,10 +57,20 @@ std::optional<std::set<std::string>> writtenNames(const Site& site, const Volume
     const std::optional<User> user = recordedUser(site, *entry);
     if (!user || !user->writes(volume.name)) continue;
     if (!names) names.emplace();
-    names->insert(user->written.begin(), user->written.end());
+    for (const std::string& each : user->written) {
+      if (!user->partial.contains(each) && !user->partial.contains(volume.name))
+        names->insert(each);
+    }
   }
   if (names) names->erase(volume.name);
   return names;
+}
+
+std::set<std::string> partialDirectoriesOf(const Site& site,
+                                           const catalog::ContainerIndex::Entry& entry) {
+  const std::optional<User> user =
+      entry.second.binds.empty() ? std::nullopt : recordedUser(site, entry);
+  return user ? user->partial : std::set<std::string>();
 }
 
 // A container that copies or inspects files while the application is removed does not end a group.
@@ -92,9 +102,12 @@ std::vector<Volume> groupOf(const Site& site, const Volume& volume) {
     std::vector<const Volume*> others =
         users.empty() ? companionsOf(site, each) : std::vector<const Volume*>();
     for (const auto* user : users) {
+      const std::set<std::string> partial = partialDirectoriesOf(site, *user);
+      if (partial.contains(each.name)) continue;
       for (const std::string& name : namesMountedBy(site, user->second)) {
         const Volume* other = site.volumes.named(name);
-        if (other && site.isHome(*other) && mayShareContainers(each, *other))
+        if (other && !partial.contains(name) && site.isHome(*other) &&
+            mayShareContainers(each, *other))
           others.push_back(other);
       }
     }

@@ -31,14 +31,18 @@ bool hasName(const std::vector<std::string>& names, const std::string& name) {
 
 void addDirectories(const std::vector<const Volume*>& directories, User& user) {
   for (const Volume* directory : directories) {
+    bool hasPart = false, hasWhole = false;
     for (const BindMount& bind : user.binds) {
       const Overlap overlap = overlapOf(*directory, bind.source);
+      if (overlap == Overlap::inside)
+        (pathInside(directory->directory, bind.source).empty() ? hasWhole : hasPart) = true;
       if (overlap == Overlap::none || (overlap == Overlap::contains && !bind.isWritable)) continue;
       user.mounted.push_back(directory->name);
       if (!bind.isWritable) continue;
       (overlap == Overlap::inside ? user.written : user.reached).push_back(directory->name);
       if (overlap == Overlap::inside) user.paths.emplace(directory->name, bind.target);
     }
+    if (hasPart && !hasWhole) user.partial.insert(directory->name);
   }
 }
 

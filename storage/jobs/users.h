@@ -3,6 +3,7 @@
 // The containers that use volumes.
 
 #include <map>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -23,6 +24,9 @@ struct User {
   // The directories below one of its writable bind mounts. It is paused with their own writers, but
   // joins no group.
   std::vector<std::string> reached = {};
+  // The directories of which it mounts only subdirectories. It joins no group with them either,
+  // because other applications have their data there too.
+  std::set<std::string> partial = {};
 
   bool isActive() const { return state == "running" || state == "paused" || state == "restarting"; }
   bool isTask() const { return labels.contains("com.docker.swarm.task.id"); }

@@ -395,3 +395,13 @@ def test_a_cluster_restore_gives_no_container_the_directory_of_another_node(site
     warnings = plugin.run(site.via, "backup", "restore-cluster", target.url, "--key-file=-", input=key.encode(),
                           status=1, timeout=120)[1]  # fmt: skip
     assert "add a node" in warnings and len(site.docker("ps", "--all", "--quiet").split()) == 1
+
+
+def test_a_protected_parent_does_not_tie_applications_together(site, folder):
+    (neighbor := folder.with_name("wiki")).mkdir()
+    app, other = Bound(site, folder), Bound(site, neighbor)
+    site.drover("volume", "add", f"{app.node.name}:{folder.parent}", "--label=snapshot.schedule=off")
+    app.snapshot()
+    other.sh("touch /data/page")
+    app.do("restore", "--force")
+    assert (neighbor / "page").exists()
