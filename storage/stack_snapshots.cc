@@ -5,6 +5,7 @@
 #include "storage/inventory.h"
 #include "storage/jobs/label_sources.h"
 #include "storage/jobs/volume_access.h"
+#include "workloads/services/spec/spec_json.h"
 
 namespace storage {
 namespace {
@@ -89,33 +90,62 @@ void StackSnapshots::addDirectory(const std::string& node, const std::string& so
     data.leftOut.insert("directory " + name + "; include it with \"" + protectCommand(name) + "\"");
 }
 
-StackSnapshots::Data StackSnapshots::dataOf(const std::string& stack) const {
+void StackSnapshots::addMounts(const services::Service& service, Data& data) const {
+  services::Task task;
+  task.revision = service.revision;
+  // A stopped service has no replicas, but its data is there.
+  for (task.slot = 1; task.slot <= std::max<uint64_t>(service.asked.replicas, 1); task.slot++) {
+    const services::TaskVolumes volumes = services::volumesOf(service, task);
+    const std::string home = site_.services.volumeHomes.bindHomeOf(service, task, volumes);
+    for (const std::string& each : volumes.written) {
+      if (!each.starts_with('/')) {
+        addVolume(each, data);
+      } else if (home.empty()) {
+        data.unplaced.insert(each);
+      } else {
+        data.binds.emplace(each, home);
+      }
+    }
+  }
+}
+
+void StackSnapshots::addUnplaced(const std::string& source, Data& data) const {
+  if (std::ranges::any_of(data.binds, [&](const auto& each) { return each.first == source; }))
+    return;
+  std::set<std::string> nodes;
+  for (const auto& [id, each] : site_.volumes.all()) {
+    if (each.isDirectory() && !each.removed && overlapOf(each, source) == Overlap::inside)
+      nodes.insert(each.home);
+  }
+  if (nodes.size() == 1) {
+    data.binds.emplace(source, *nodes.begin());
+  } else if (mayHoldUserData(source)) {
+    data.leftOut.insert("directory " + source + ", which has no node yet");
+  }
+}
+
+StackSnapshots::Data StackSnapshots::dataOf(const std::string& stack, const Specs& wanted) const {
   Data data;
-  std::set<std::pair<std::string, std::string>> binds;  // sources and nodes, the outer first
   for (const std::string& id : site_.services.access.servicesOf(stack)) {
     const services::Service* service = site_.services.directory.service(id).object;
     if (!service) continue;
-    services::Task task;
-    task.revision = service->revision;
-    // A stopped service has no replicas, but its data is there.
-    for (task.slot = 1; task.slot <= std::max<uint64_t>(service->asked.replicas, 1); task.slot++) {
-      const services::TaskVolumes volumes = services::volumesOf(*service, task);
-      const std::string home = site_.services.volumeHomes.bindHomeOf(*service, task, volumes);
-      for (const std::string& each : volumes.written) {
-        if (!each.starts_with('/')) addVolume(each, data);
-        if (each.starts_with('/') && !home.empty()) binds.emplace(docker::cleanSource(each), home);
-      }
-    }
+    addMounts(*service, data);
     for (const auto& [taskId, each] : site_.services.directory.tasksOf(id)) {
       const auto* entry = site_.context.index.find(each.container).entry;
       if (!entry || !entry->second.running) continue;
       for (const std::string& source : services::volumesOf(*service, each).boundData)
-        binds.emplace(docker::cleanSource(source), each.node);
+        data.binds.emplace(docker::cleanSource(source), each.node);
       if (std::ranges::any_of(entry->second.volumes, isAnonymous))
         data.leftOut.insert("the anonymous volume of service " + service->asked.name);
     }
   }
-  for (const auto& [source, node] : binds) addDirectory(node, source, data);
+  for (const auto& [name, spec] : wanted) {
+    services::Service service;
+    services::setSpec(service, services::ServiceSpec(spec));
+    addMounts(service, data);
+  }
+  for (const std::string& source : data.unplaced) addUnplaced(source, data);
+  for (const auto& [source, node] : data.binds) addDirectory(node, source, data);
   std::erase_if(data.homes, [&](const auto& each) {
     const std::string writer = otherWriterOf(site_, stack, each.first, each.second);
     if (writer.empty() || belongsTo(site_, stack, each.first)) return false;
@@ -125,16 +155,17 @@ StackSnapshots::Data StackSnapshots::dataOf(const std::string& stack) const {
   return data;
 }
 
-std::vector<std::string> StackSnapshots::leftOut(const std::string& stack) const {
+std::vector<std::string> StackSnapshots::leftOut(const std::string& stack,
+                                                 const Specs& wanted) const {
   std::vector<std::string> sentences;
-  for (const std::string& each : dataOf(stack).leftOut)
+  for (const std::string& each : dataOf(stack, wanted).leftOut)
     sentences.push_back("the snapshot before the deploy leaves out " + each);
   return sentences;
 }
 
 std::vector<std::string> StackSnapshots::restoreWarnings(
     const std::string& stack, const services::StackSnapshot& snapshot) const {
-  Data data = dataOf(stack);
+  Data data = dataOf(stack, {});
   for (const auto& [name, home] : data.homes) {
     const Volume* volume = site_.volumes.named(name);
     if (!volume || std::ranges::count(snapshot.volumes, volume->id) == 0) data.leftOut.insert(name);
@@ -165,8 +196,9 @@ base::Task<std::string> StackSnapshots::prepareHere(std::string request) {
   co_return idRequest(id);
 }
 
-base::Task<services::StackSnapshot> StackSnapshots::take(std::string stack, std::string name) {
-  const Data data = dataOf(stack);
+base::Task<services::StackSnapshot> StackSnapshots::take(std::string stack, Specs wanted,
+                                                         std::string name) {
+  const Data data = dataOf(stack, wanted);
   services::StackSnapshot snapshot;
   if (data.homes.empty()) co_return snapshot;
   for (const auto& each : data.homes) {

@@ -14,10 +14,11 @@ class StackSnapshots : public services::StackData {
  public:
   StackSnapshots(Site& site, Operations& operations, HomeRequests& home);
 
-  std::vector<std::string> leftOut(const std::string& stack) const override;
+  std::vector<std::string> leftOut(const std::string& stack, const Specs& wanted) const override;
   std::vector<std::string> restoreWarnings(const std::string& stack,
                                            const services::StackSnapshot& snapshot) const override;
-  base::Task<services::StackSnapshot> take(std::string stack, std::string name) override;
+  base::Task<services::StackSnapshot> take(std::string stack, Specs wanted,
+                                           std::string name) override;
   base::Task<std::string> describe(std::string stack, services::StackSnapshot snapshot,
                                    bool isMember) override;
   base::Task<> restore(services::StackSnapshot snapshot) override;
@@ -26,8 +27,12 @@ class StackSnapshots : public services::StackData {
   struct Data {
     std::map<std::string, std::string> homes;  // by the name of a volume or a directory
     std::set<std::string> leftOut;
+    std::set<std::pair<std::string, std::string>> binds;  // sources and nodes, the outer first
+    std::set<std::string> unplaced;                       // sources whose node is not known
   };
-  Data dataOf(const std::string& stack) const;
+  Data dataOf(const std::string& stack, const Specs& wanted) const;
+  void addMounts(const services::Service& service, Data& data) const;
+  void addUnplaced(const std::string& source, Data& data) const;
   void addVolume(const std::string& name, Data& data) const;
   void addDirectory(const std::string& node, const std::string& source, Data& data) const;
   base::Task<std::vector<RestoreSource>> sourcesOf(services::StackSnapshot snapshot);

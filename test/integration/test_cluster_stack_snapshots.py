@@ -94,3 +94,10 @@ def test_a_rollback_spares_the_volume_of_another_application(site, shop, tmp_pat
     site.docker("exec", "owner", "touch", "/data/contract")
     assert "restore scan_state as of" in site.drover("stack", "rollback", "scan", "--with-data", "--force")
     assert site.docker("exec", "owner", "ls", "/data") == "contract"
+
+
+def test_the_first_deploy_takes_a_snapshot_of_data_that_exists(site, shop):
+    site.docker("run", "--rm", f"--label=io.drover.node={site.nodes[1].name}", "-vshop_data:/data", "busybox",
+                "sh", "-c", "echo v0 >/data/schema")  # fmt: skip
+    shop("v1", "--snapshot")
+    assert Volume(site, "shop_data").restored(at="before-deploy-1").read("schema").split() == ["v0"]

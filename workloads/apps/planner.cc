@@ -144,7 +144,8 @@ base::Task<> Planner::load(const DeployRequest& request, Draft& draft) {
   draft.revision.takesSnapshots = request.takesSnapshots.value_or(
       !draft.stack.revisions.empty() && draft.stack.current().takesSnapshots);
   if (draft.revision.takesSnapshots)
-    std::ranges::move(site_.data.leftOut(request.stack), std::back_inserter(draft.plan.warnings));
+    std::ranges::move(site_.data.leftOut(request.stack, draft.content.specs.services),
+                      std::back_inserter(draft.plan.warnings));
 }
 
 // A dry run lists the refusals in its plan.

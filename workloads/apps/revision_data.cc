@@ -39,8 +39,9 @@ base::Task<> RevisionData::edit(const Stack& stack, std::function<void(Revision&
 }
 
 base::Task<> RevisionData::takeSnapshot(const Stack& stack) {
-  const services::StackSnapshot snapshot =
-      co_await site_.data.take(stack.name, "before-deploy-" + std::to_string(stack.version()));
+  const StackSpecs wanted = stacks_.content(stack.current()).specs;
+  const services::StackSnapshot snapshot = co_await site_.data.take(
+      stack.name, wanted.services, "before-deploy-" + std::to_string(stack.version()));
   // A former leader may have applied a part of the revision after its own snapshot.
   std::function<void(Revision&)> store = [&](Revision& revision) {
     if (!revision.snapshot) revision.snapshot = snapshot;

@@ -2,6 +2,7 @@
 
 // Snapshots of all data of a stack. The folder storage implements it. All functions throw.
 
+#include <map>
 #include <string>
 #include <vector>
 
@@ -22,14 +23,18 @@ class StackData {
  public:
   virtual ~StackData() = default;
 
+  // The ServiceSpecs that are about to be deployed, by name. They may mount data that exists, but
+  // that no service uses now.
+  using Specs = std::map<std::string, std::string>;
+
   // Returns a sentence for each piece of the stack's data that a snapshot would leave out.
-  virtual std::vector<std::string> leftOut(const std::string& stack) const = 0;
+  virtual std::vector<std::string> leftOut(const std::string& stack, const Specs& wanted) const = 0;
   // The same for the data that a restore of this snapshot would leave as it is, or would take from
   // another application.
   virtual std::vector<std::string> restoreWarnings(const std::string& stack,
                                                    const StackSnapshot& snapshot) const = 0;
   // The ID is empty if the stack has no data.
-  virtual base::Task<StackSnapshot> take(std::string stack, std::string name) = 0;
+  virtual base::Task<StackSnapshot> take(std::string stack, Specs wanted, std::string name) = 0;
   // Checks that the snapshot can be restored, and returns the names of its volumes and its time.
   virtual base::Task<std::string> describe(std::string stack, StackSnapshot snapshot,
                                            bool isMember) = 0;
