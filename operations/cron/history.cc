@@ -34,8 +34,9 @@ void keepNewer(std::optional<Run>& known, const std::optional<Run>& other, int64
 
 }  // namespace
 
-History::History(catalog::Context& context, std::string path)
-    : context_(context), path_(std::move(path)) {
+History::History(catalog::Context& context, const services::ServiceDirectory& services,
+                 std::string path)
+    : context_(context), services_(services), path_(std::move(path)) {
   context.feed.on(latestRunsKind, {[this](const auto& record) {
                                      published_[record.name][record.owner] = record.value;
                                    },
@@ -181,15 +182,23 @@ void History::forget(const std::function<bool(const std::string& job)>& isGone) 
   });
 }
 
+// A command continues while the droverd of its host is down.
+bool History::mayBeRunning(const cluster::NodeId& owner, const Run& run) const {
+  const std::optional<cluster::Node> node = context_.locator.node(owner);
+  return node && (node->up || (base::unixTime<std::chrono::milliseconds>() < run.deadline &&
+                               !services_.lostNodes().contains(std::string(owner.text()))));
+}
+
 LatestRuns History::latestOf(const std::string& job) const {
   LatestRuns latest;
   const auto found = published_.find(job);
   if (found == published_.end()) return latest;
   for (const auto& [id, runs] : found->second) {
-    const std::optional<cluster::Node> node = context_.locator.node(id);
-    if (node && node->up) keepNewer(latest.active, runs.active, &Run::startedAt);
     keepNewer(latest.last, runs.last, &Run::finishedAt);
-    if (runs.active && !(node && node->up)) {
+    if (!runs.active) continue;
+    if (mayBeRunning(id, *runs.active)) {
+      keepNewer(latest.active, runs.active, &Run::startedAt);
+    } else {
       Run lost = *runs.active;
       lost.state = state::failed;
       lost.error = "node " + lost.node + " went down during the run";
@@ -204,8 +213,7 @@ std::string History::activeNodeOf(const std::string& job) const {
   const auto found = published_.find(job);
   if (found == published_.end()) return {};
   for (const auto& [id, runs] : found->second) {
-    const std::optional<cluster::Node> node = context_.locator.node(id);
-    if (runs.active && node && node->up) return std::string(id.text());
+    if (runs.active && mayBeRunning(id, *runs.active)) return std::string(id.text());
   }
   return {};
 }

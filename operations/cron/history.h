@@ -11,6 +11,7 @@
 
 #include "cluster/catalog/context.h"
 #include "operations/cron/run.h"
+#include "workloads/services/store/service_directory.h"
 
 namespace cluster {
 class Database;
@@ -27,7 +28,7 @@ struct LatestRuns {
 
 class History {
  public:
-  History(catalog::Context& context, std::string path);
+  History(catalog::Context& context, const services::ServiceDirectory& services, std::string path);
   ~History();
 
   // ---- of this node. A full disk loses the history, but keeps no job from running.
@@ -41,7 +42,7 @@ class History {
 
   // ---- of all nodes
   LatestRuns latestOf(const std::string& job) const;
-  // Returns the ID of a node that is up and runs the job's command, or an empty string.
+  // Returns the ID of a node that may be running the job's command, or an empty string.
   std::string activeNodeOf(const std::string& job) const;
 
  private:
@@ -49,8 +50,10 @@ class History {
   void load();
   void note(const Run& run);
   void publish(const std::string& job);
+  bool mayBeRunning(const cluster::NodeId& owner, const Run& run) const;
 
   catalog::Context& context_;
+  const services::ServiceDirectory& services_;
   const std::string path_;
   std::unique_ptr<cluster::Database> database_;
   std::map<std::string, LatestRuns> own_;

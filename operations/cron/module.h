@@ -13,7 +13,7 @@ namespace cron {
 struct Module {
   Module(catalog::Context& c, services::Module& services, const std::string& stateDir)
       : jobs(c, services.directory),
-        history(c, stateDir + "/cron.db"),
+        history(c, services.directory, stateDir + "/cron.db"),
         commands(c, jobs, history),
         serviceRuns(c, services.directory, jobs, history),
         dispatcher(c, jobs, history, commands, serviceRuns),

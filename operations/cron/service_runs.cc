@@ -12,6 +12,8 @@ namespace cron {
 namespace {
 
 constexpr base::milliseconds taskPoll(250);
+// The leader publishes a task a moment after its node has reported the container.
+constexpr std::chrono::seconds tasksKnownWithin(3);
 constexpr size_t maxOutputTasks = 10;
 
 struct TaskOutcome {
@@ -40,23 +42,32 @@ TaskOutcome outcomeOf(const services::Service& service,
       outcome.failed = &last;
     }
   }
+  if (isGlobal(service.asked.mode)) {
+    outcome.lacksTask = places.size() < service.run.placedSlots;
+    outcome.hasEnded = ended == places.size() && (ended > 0 || outcome.lacksTask);
+    return outcome;
+  }
   for (uint64_t slot = 1; slot <= std::min(service.run.placedSlots, service.asked.replicas);
        slot++) {
     if (places.contains({slot, ""}) || !isRunOnce(service, slot, services::Place())) continue;
     ended++;
     outcome.lacksTask = true;
   }
-  outcome.hasEnded = ended >= (isGlobal(service.asked.mode) ? std::max<size_t>(places.size(), 1)
-                                                            : service.asked.replicas);
+  outcome.hasEnded = ended >= service.asked.replicas;
   return outcome;
 }
 
 // Returns the value of ScheduledRun::placedSlots, as far as these tasks show it.
-uint64_t placedSlotsOf(const std::vector<const services::Task*>& tasks) {
+uint64_t placedSlotsOf(const services::Service& service,
+                       const std::vector<const services::Task*>& tasks) {
   std::set<uint64_t> slots;
+  std::set<std::string> nodes;
   for (const services::Task* each : tasks) {
-    if (wasPlaced(*each)) slots.insert(each->slot);
+    if (!wasPlaced(*each)) continue;
+    slots.insert(each->slot);
+    if (each->desired != services::Desired::remove) nodes.insert(each->node);
   }
+  if (isGlobal(service.asked.mode)) return nodes.size();
   uint64_t placed = 0;
   while (slots.contains(placed + 1)) placed++;
   return placed;
@@ -82,11 +93,12 @@ ServiceRuns::ServiceRuns(catalog::Context& context, services::ServiceDirectory& 
       services_(services),
       jobs_(jobs),
       history_(history),
-      controller_(context,
-                  {.name = "cron-services",
-                   .runsOn = catalog::RunsOn::serviceLeader,
-                   .resync = std::chrono::minutes(10)},
-                  [this] { reconcile(); }) {
+      controller_(
+          context,
+          {.name = "cron-services",
+           .runsOn = catalog::RunsOn::serviceLeader,
+           .resync = std::chrono::minutes(10)},
+          [this] { reconcile(); }, [this] { unknownSince_.clear(); }) {
   services.onChange([this](const services::ServiceDirectory::Change& change) {
     if (change.service && change.service->run.isActive) controller_.wakeAfter(taskPoll);
   });
@@ -152,6 +164,17 @@ base::Task<Run> ServiceRuns::start(Job job, Run run) {
   co_return run;
 }
 
+// After a restart of droverd, a task that is unknown may still run on a node that has not reported.
+bool ServiceRuns::mayFindTasks(const std::string& run) {
+  const std::set<std::string> lost = services_.lostNodes();
+  const base::Time now = context_.loop.now();
+  base::Time& since = unknownSince_.try_emplace(run, now).first->second;
+  for (const cluster::Node& node : context_.nodes.nodes()) {
+    if (!(node.up && node.complete) && !lost.contains(std::string(node.id.text()))) since = now;
+  }
+  return now < since + tasksKnownWithin;
+}
+
 void ServiceRuns::reconcile() {
   for (const auto& [id, job] : jobs_.all()) {
     std::optional<Run> run = activeRunOf(job);
@@ -160,7 +183,9 @@ void ServiceRuns::reconcile() {
     if (storing_.contains(run->id) || !context_.leadership.hasQuorum()) continue;
     const services::Service& service = *services_.service(job.service).object;
     const std::vector<const services::Task*> tasks = currentTasks(service);
-    const TaskOutcome outcome = outcomeOf(service, tasks);
+    TaskOutcome outcome = outcomeOf(service, tasks);
+    const bool isIncomplete = (outcome.lacksTask || tasks.empty()) && mayFindTasks(run->id);
+    if (isIncomplete) outcome.hasEnded = false;
     if (outcome.hasEnded && outcome.failed) {
       const std::string& error = outcome.failed->error;
       run = placed(
@@ -169,7 +194,7 @@ void ServiceRuns::reconcile() {
       if (outcome.failed->exitCode != 0) run->exitCode = outcome.failed->exitCode;
     } else if (outcome.hasEnded && outcome.lacksTask) {
       run = endedRun(*run, state::failed, "its node was lost, or its container was removed");
-    } else if (hasFoundNoNode(job, service.run, tasks)) {
+    } else if (!isIncomplete && hasFoundNoNode(job, service.run, tasks)) {
       run =
           endedRun(*run, state::missed,
                    "no node could run it in time" + (run->error.empty() ? "" : ": " + run->error));
@@ -182,7 +207,7 @@ void ServiceRuns::reconcile() {
                      "it did not finish within " + base::shortDuration(job.asked.timeout) +
                          (run->error.empty() ? "" : ": " + run->error));
     } else {
-      const uint64_t slots = placedSlotsOf(tasks);
+      const uint64_t slots = placedSlotsOf(service, tasks);
       if (slots > service.run.placedSlots)
         controller_.spawn(notePlaced(job.service, run->id, slots));
       continue;
@@ -218,9 +243,13 @@ base::Task<std::string> ServiceRuns::outputOf(std::string id) {
     const std::optional<cluster::Node> node =
         entry ? context_.locator.node(entry->second.owner) : std::nullopt;
     catalog::NodeReply reply;
-    if (node && node->up)
-      reply = co_await context_.nodeClient.get(
-          *node, "/containers/" + container + "/logs?stdout=1&stderr=1&tail=1000");
+    // Very long lines exceed the limit of a response.
+    for (int lines = 1000; node && node->up && lines > 0 && !reply.done; lines /= 10) {
+      std::string target =
+          "/containers/" + container + "/logs?stdout=1&stderr=1&tail=" + std::to_string(lines);
+      reply = co_await context_.nodeClient.get(*node, std::move(target));
+      if (reply.unreachable) break;
+    }
     if (!reply.done) {
       appendOutput(output,
                    "(the log of container " + container.substr(0, 12) + " cannot be read)\n");
@@ -237,6 +266,7 @@ base::Task<std::string> ServiceRuns::outputOf(std::string id) {
 // The service stops the tasks that are left.
 base::Task<> ServiceRuns::finish(std::string service, Run run) {
   storing_.insert(run.id);
+  unknownSince_.erase(run.id);
   const base::ScopeGuard done([this, id = run.id] { storing_.erase(id); });
   co_await context_.loop.nextTurn();
   run.environment = co_await jobs_.memberEnvironmentOf(run.job);

@@ -3,6 +3,7 @@
 // The runs of job services. A service's object has its active run, so any node can start one, and
 // whichever node leads the services ends it.
 
+#include <map>
 #include <optional>
 #include <set>
 #include <string>
@@ -21,11 +22,12 @@ class ServiceRuns {
   base::Task<Run> start(Job job, Run run);
   std::optional<Run> activeRunOf(const Job& job) const;
   // Returns the end of the logs of the service's current tasks.
-  base::Task<> notePlaced(std::string service, std::string run, uint64_t slots);
   base::Task<std::string> outputOf(std::string service);
 
  private:
   void reconcile();
+  bool mayFindTasks(const std::string& run);
+  base::Task<> notePlaced(std::string service, std::string run, uint64_t slots);
   base::Task<> finish(std::string service, Run run);
   std::vector<const services::Task*> currentTasks(const services::Service& service) const;
   Run placed(Run run, const services::Task* task) const;
@@ -35,6 +37,7 @@ class ServiceRuns {
   Jobs& jobs_;
   History& history_;
   std::set<std::string> storing_;  // the IDs of the runs whose state is being stored
+  std::map<std::string, base::Time> unknownSince_;  // by run, counted while all nodes report
   catalog::Controller controller_;
 };
 

@@ -280,22 +280,70 @@ def test_the_job_of_a_node_that_starts_late_is_made_up(site):
     assert len(await_runs(site, late, "succeeded")) == 1
 
 
-def test_a_restart_of_the_cluster_does_not_repeat_an_active_run(site, tmp_path):
+@pytest.mark.parametrize("mode, tasks", [("replicated-job", 1), ("global-job", 2)])
+def test_an_active_run_survives_a_restart_of_the_cluster(site, tmp_path, mode, tasks):
+    """The node that returns last has the task that fails."""
     site.broken = True
     site.docker("node", "update", "--availability=pause", site.nodes[0].name)
-    site.docker(*SERVICE, "--mode=replicated-job", "--name=long", f"--mount=type=bind,src={tmp_path},dst=/out",
-                *labels({"cron.schedule": "off"}), "busybox", "sh", "-c", "echo start >>/out/runs; sleep 1d")
+    script = "echo $NODE >>/out/runs; until [ -s /out/late ]; do sleep 0.1; done; [ $NODE != $(cat /out/late) ]"
+    site.docker(*SERVICE, f"--mode={mode}", "--name=long", f"--mount=type=bind,src={tmp_path},dst=/out",
+                "--env=NODE={{.Node.Hostname}}", *labels({"cron.schedule": "off"}),
+                "busybox", "sh", "-c", script)  # fmt: skip
     site.drover("cron", "run", "--detach", "long")
-    eventually((tmp_path / "runs").exists, "the run has started")
-    home = history(site, "long")[-1]["Node"]
+    (runs := tmp_path / "runs").touch()
+    eventually(lambda: len(runs.read_text().split()) == tasks, "the run has started")
+    late = site.node(runs.read_text().split()[0])
+    time.sleep(2)
+    for node in site.nodes:
+        site.kill(node)
+    (tmp_path / "late").write_text(late.name)
+    for node in site.nodes:
+        if node != late:
+            node.start()
+    time.sleep(40)  # The leader waits 30 seconds for absent nodes.
+    late.start()
+    assert await_runs(site, "long", "failed")[0]["ExitCode"] == 1
+    assert len(runs.read_text().split()) == tasks
+
+
+def test_a_restart_of_droverd_does_not_stop_the_task_of_a_run(site, tmp_path):
+    site.broken = True
+    site.docker(*SERVICE, "--mode=replicated-job", "--name=long", f"--mount=type=bind,src={tmp_path},dst=/out",
+                *labels({"cron.schedule": "off"}),
+                "busybox", "sh", "-c", "touch /out/started; until [ -e /out/go ]; do sleep 0.1; done")  # fmt: skip
+    site.drover("cron", "run", "--detach", "long")
+    eventually((tmp_path / "started").exists, "the run has started")
     time.sleep(2)
     for node in site.nodes:
         site.kill(node)
     for node in site.nodes:
-        if node.name != home:
-            node.start()
-    await_runs(site, "long", "failed")
-    assert (tmp_path / "runs").read_text() == "start\n"
+        node.start()
+    time.sleep(10)
+    (tmp_path / "go").touch()
+    await_runs(site, "long", "succeeded")
+
+
+def test_no_other_replica_runs_a_command_while_the_droverd_of_its_run_is_down(site):
+    site.broken = True
+    job = {"cron.schedule": OFTEN, "cron.command": "sleep 777"}
+    site.docker(*SERVICE, "--mode=global", "--name=web", f"--constraint=node.hostname!={site.via.name}", *labels(job),
+                "busybox", "sleep", "1d")  # fmt: skip
+    node = site.node(await_runs(site, "web", "running")[0]["Node"])
+    await_runs(site, "web", "skipped")
+    site.kill(node)
+    site.await_down(node)
+    time.sleep(8)
+    node.start()
+    site.await_ready(node)
+    eventually(lambda: len(site.docker("ps", "--quiet").split()) == 2, "both replicas")
+    assert sum("sleep 777" in site.docker("top", each) for each in site.docker("ps", "--quiet").split()) == 1
+
+
+def test_the_output_of_a_job_service_may_have_very_long_lines(site):
+    script = "for i in $(seq 1000); do head -c 100000 /dev/zero | tr '\\0' x; echo; done; echo done"
+    site.docker(*SERVICE, "--mode=replicated-job", "--name=wide", *labels({"cron.schedule": "off"}),
+                "busybox", "sh", "-c", script)  # fmt: skip
+    assert site.drover("cron", "run", "wide").endswith("xxx\ndone")
 
 
 def test_a_global_job_goes_on_after_a_drain(site):

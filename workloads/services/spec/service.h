@@ -64,7 +64,8 @@ struct ScheduledRun {
   int64_t scheduledAt = 0;  // 0 for a run on request
   int64_t startedAt = 0;
   bool isActive = false;
-  uint64_t placedSlots = 0;  // the slots up to this one have had a task on a node
+  // The slots up to this one have had a task on a node. A global job counts its nodes.
+  uint64_t placedSlots = 0;
   bool operator==(const ScheduledRun&) const = default;
 };
 
