@@ -27,7 +27,8 @@ struct Preset {
 
 // An image's setup runs a server that listens only on a socket. A new server already has the role
 // that loads the dump, so the errors of dropping and creating that role are expected. Later
-// errors end the load, or psql would append the rows to a database that it could not drop.
+// errors end the load, or psql would append the rows to a database that it could not drop. A
+// template, such as the one of PostGIS, can be dropped only after it has become a plain database.
 constexpr Preset postgresPreset{
     R"sh(
 PGUSER=$(value POSTGRES_USER PGUSER) PGPASSWORD=$(value POSTGRES_PASSWORD PGPASSWORD)
@@ -36,10 +37,12 @@ export PGUSER="${PGUSER:-postgres}" PGPASSWORD
     "exec pg_dumpall --no-password --clean --if-exists --lock-wait-timeout=600000",
     "exec pg_isready --host=127.0.0.1",
     R"sh(
-errors=$(psql --no-password --no-psqlrc --set=VERBOSITY=verbose postgres 2>&1 >/dev/null) || exit
+errors=$(sed '1,/^.connect /s/^DROP DATABASE IF EXISTS \(.*\);/UPDATE pg_database SET datistemplate = false WHERE quote_ident(datname) = $n$\1$n$; &/' |
+  psql --no-password --no-psqlrc --set=VERBOSITY=verbose postgres 2>&1 >/dev/null) || exit
 ! printf '%s\n' "$errors" | grep -E ':  [0-9A-Z]{5}: ' | grep -qvE ':  (0[01]...|42710|55006|2BP01): '
 )sh",
-    R"sh(sed '1,/^.connect /s/^.connect /\\set ON_ERROR_STOP on &/' | psql --no-password --quiet postgres)sh"};
+    R"sh(sed -e '1,/^.connect /s/^DROP DATABASE IF EXISTS \(.*\);/UPDATE pg_database SET datistemplate = false WHERE quote_ident(datname) = $n$\1$n$; &/' \
+  -e '1,/^.connect /s/^.connect /\\set ON_ERROR_STOP on &/' | psql --no-password --quiet postgres)sh"};
 
 // The system databases are left out, because they do not load into another version. A client
 // that is configured for utf8 would turn characters of four bytes into question marks.

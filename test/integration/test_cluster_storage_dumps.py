@@ -71,6 +71,19 @@ def test_a_load_fails_rather_than_append_to_a_database_in_use(site):
     assert site.docker("exec", name, "sh", "-c", server.rows) == rows
 
 
+def test_a_load_replaces_a_template_database(site):
+    name, server = site.name("db"), databases.POSTGRES
+    server.run(site, name, *labels({"snapshot.dump": "postgres", **BY_HAND}))
+    login = ("exec", f"--env=PGPASSWORD={databases.PASSWORD}")
+    psql = (*login, name, "psql", "-U", "shop", "postgres", "-Atc")
+    site.docker(*psql, 'CREATE DATABASE "Maps" IS_TEMPLATE true')
+    dump = dump_of(site, name)
+    dump.snapshot()
+    load, exported = load_of(site, dump)
+    site.docker(*login, "-i", name, *load, input=exported)
+    assert site.docker(*psql, "SELECT datistemplate FROM pg_database WHERE datname = 'Maps'") == "t"
+
+
 def test_a_preset_reads_a_password_file_and_reports_a_wrong_one_to_admins(site, tmp_path):
     name, password = site.name("db"), tmp_path / "password"
     password.write_text("from a file\n")
