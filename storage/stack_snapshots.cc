@@ -10,16 +10,27 @@
 namespace storage {
 namespace {
 
-// The restore checks this too, but only after the stack has stopped.
-void refuseOtherWriters(const Site& site, const std::string& stack,
-                        const std::vector<Volume>& volumes) {
+// Returns the containers of other applications that a restore has to stop, and throws if it cannot
+// stop one. The restore checks this too, but only after the stack has stopped.
+std::vector<User> otherUsersOf(const Site& site, const std::string& stack, const Volume& volume) {
+  std::vector<User> users;
   for (const cluster::Node& node : site.context.nodes.nodes()) {
+    if (node.id.text() != volume.home &&
+        !(node.up && (volume.isExternal || volume.policy.isShared)))
+      continue;
+    const auto direct = recordedUsersOn(site, node.id, volume.name);
     for (const auto& [id, entry] : site.context.index.of(node.id)) {
-      if (entry->second.binds.empty()) continue;
-      const std::optional<User> user = recordedUser(site, *entry);
-      if (user && projectOf(user->labels) != stack) refuseTaskAbove(*user, volumes);
+      const bool isDirect = std::ranges::count(direct, entry) > 0;
+      if (!isDirect && entry->second.binds.empty()) continue;
+      std::optional<User> user = recordedUser(site, *entry);
+      if (!user || projectOf(user->labels) == stack) continue;
+      refuseTaskAbove(*user, {volume});
+      if (isDirect) refuseUnboundTask(site, *entry, volume);
+      user->node = node;
+      if (std::ranges::count(user->mounted, volume.name) > 0) users.push_back(std::move(*user));
     }
   }
+  return users;
 }
 
 // Returns the name of a container of another application that writes the data, if there is one.
@@ -252,7 +263,10 @@ base::Task<std::string> StackSnapshots::describe(std::string stack,
     requireGrantedDirectory(site_, each.volume, true);
     co_await requireUnprotectedVolume(site_, each.volume.id);
   }
-  refuseOtherWriters(site_, stack, volumes);
+  for (const Volume& each : volumes) {
+    std::vector<User> others = otherUsersOf(site_, stack, each);
+    co_await requireRestartable(site_, std::move(others));
+  }
   co_return namesOf(volumes) + " as of " + base::timeText(sources.front().snapshot.timeMs / 1000);
 }
 

@@ -113,6 +113,11 @@ base::Task<NodeReply> NodeClient::stop(cluster::Node node, std::string container
   return change(std::move(node), std::move(call), docker::Effect::stop, std::move(container));
 }
 
+base::Task<NodeReply> NodeClient::restart(cluster::Node node, std::string container) const {
+  base::HttpCall call = changeCall("POST", pathOf(container, "/restart"), {}, stopTimeout);
+  return change(std::move(node), std::move(call), docker::Effect::stop, std::move(container));
+}
+
 base::Task<NodeReply> NodeClient::remove(cluster::Node node, std::string container) const {
   return remove(std::move(node), std::move(container), "?force=1");
 }

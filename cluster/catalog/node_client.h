@@ -126,6 +126,8 @@ class NodeClient {
   base::Task<NodeReply> start(cluster::Node node, std::string container) const;
   // Takes as long as the container's own stop timeout allows. Done also if it does not run.
   base::Task<NodeReply> stop(cluster::Node node, std::string container) const;
+  // Unlike a stop and a start, this keeps a container that was started with --rm.
+  base::Task<NodeReply> restart(cluster::Node node, std::string container) const;
   // Though it runs, and without its volumes. Done also if there is none; 409 if it is just being
   // removed.
   base::Task<NodeReply> remove(cluster::Node node, std::string container) const;

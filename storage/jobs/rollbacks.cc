@@ -14,17 +14,8 @@ namespace {
 void refuseUnboundTasks(const Site& site, const Volume& volume) {
   for (const cluster::Node& node : site.context.nodes.nodes()) {
     if (!node.self && !(node.up && (volume.isExternal || volume.policy.isShared))) continue;
-    for (const auto* user : recordedUsersOn(site, node.id, volume.name)) {
-      const std::optional<services::Task> task = services::taskOf(user->first, user->second, {});
-      if (!task || !user->second.running) continue;
-      const services::Service* service = site.services.directory.service(task->service).object;
-      if (service &&
-          std::ranges::count(site.services.volumeHomes.localVolumesOf(*service, *task).single,
-                             volume.name) == 0)
-        throw base::ApiError(409, "service " + service->asked.name + " uses volume " + volume.name +
-                                      ", and a restore cannot stop it; stop its stack or scale it "
-                                      "to 0 first, or restore with --to");
-    }
+    for (const auto* user : recordedUsersOn(site, node.id, volume.name))
+      refuseUnboundTask(site, *user, volume);
   }
 }
 

@@ -405,3 +405,13 @@ def test_a_protected_parent_does_not_tie_applications_together(site, folder):
     other.sh("touch /data/page")
     app.do("restore", "--force")
     assert (neighbor / "page").exists()
+
+
+def test_a_container_keeps_the_network_that_it_shares_with_a_restored_one(site, folder):
+    vpn = Bound(site, folder, SELECTS | {"snapshot.consistency": "stop"})
+    site.docker("run", "-d", "--rm", "--init", "--name=client", f"--network=container:{vpn.container}",
+                "busybox", "sleep", "1d")  # fmt: skip
+    for action in (vpn.snapshot, lambda: vpn.do("restore", "--force")):
+        action()
+        namespace = vpn.sh("readlink /proc/self/ns/net")
+        assert site.docker("exec", "client", "readlink", "/proc/self/ns/net") == namespace
