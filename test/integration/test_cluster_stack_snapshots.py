@@ -101,3 +101,26 @@ def test_the_first_deploy_takes_a_snapshot_of_data_that_exists(site, shop):
                 "sh", "-c", "echo v0 >/data/schema")  # fmt: skip
     shop("v1", "--snapshot")
     assert Volume(site, "shop_data").restored(at="before-deploy-1").read("schema").split() == ["v0"]
+
+
+def test_a_rollback_that_cannot_stop_another_container_leaves_the_stack_running(site, shop, tmp_path):
+    shop("v1", "--snapshot")
+    shop.directory.awaits(bool, "the directory is adopted")
+    shop("v2")
+    rollback = ("stack", "rollback", "shop", "--with-data", "--force")
+    node = site.nodes[2].name
+    site.docker("run", "-d", "--rm", "--init", "--name=shell", f"--label=io.drover.node={node}",
+                f"-v{tmp_path}/files:/data", "busybox", "sleep", "1d")  # fmt: skip
+    assert "--rm" in plugin.error(site.via, *rollback)
+    site.docker("rm", "--force", "shell")
+    site.docker("service", "create", "--init", "--no-resolve-image", "--quiet", "--name=reader", "--mode=global",
+                f"--mount=type=bind,src={tmp_path}/files,dst=/data,readonly", "busybox", "sleep", "1d")  # fmt: skip
+    assert "service reader" in plugin.error(site.via, *rollback)
+    assert schemas(site) == [["v1", "v2"]] * 2
+
+
+def test_a_rollback_past_a_failed_deploy_names_the_newer_snapshot(site, shop):
+    shop("v1", "--snapshot")
+    shop("v2", starts=False, status=1)
+    shop("v3", starts=False, status=1)
+    assert "pass --to 2" in "".join(plugin.run(site.via, "stack", "rollback", "shop", "--with-data", "--force"))

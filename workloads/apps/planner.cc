@@ -334,6 +334,10 @@ base::Task<api::Plan> Planner::rollBack(DeployRequest request, std::optional<uin
     draft.revision.restores = draft.stack.dataAfter(earlier->number);
     std::ranges::move(site_.data.restoreWarnings(request.stack, *draft.revision.restores),
                       std::back_inserter(draft.plan.warnings));
+    if (const Revision* newer = draft.stack.newerDataThan(*draft.revision.restores))
+      draft.plan.warnings.push_back(
+          "this is not the newest snapshot; for the data as it was before revision " +
+          std::to_string(newer->number) + ", pass --to " + std::to_string(newer->number - 1));
   }
   draft.content = stacks_.content(*earlier);
   draft.redaction = redactionFor(*earlier, draft.content.source,

@@ -208,12 +208,23 @@ const services::StackSnapshot& Stack::dataAfter(uint64_t number) const {
                  " is in the snapshot before-restore-… of each "
                  "volume; find it with \"docker drover volume snapshots\", restore it with "
                  "\"docker drover volume restore\", and roll back without --with-data");
+  if (next && next->rollbackTo != 0 && next->takesSnapshots)
+    throw base::ApiError(409, subject + " was replaced by a rollback, which takes no snapshot; " +
+                                  "to get the data of an earlier revision, such as " +
+                                  std::to_string(next->rollbackTo) + ", pass --to with its number");
   if (!next || !next->snapshot)
     throw base::ApiError(409, "no snapshot was taken when " + subject +
                                   " was replaced; deploy with --snapshot from now on, or restore "
                                   "single volumes with \"docker drover volume restore\"");
   if (next->snapshot->id.empty()) throw base::ApiError(409, subject + " had no data to restore");
   return *next->snapshot;
+}
+
+const Revision* Stack::newerDataThan(const services::StackSnapshot& snapshot) const {
+  const auto newest = std::find_if(revisions.rbegin(), revisions.rend(), [](const Revision& each) {
+    return each.snapshot && !each.snapshot->id.empty();
+  });
+  return newest == revisions.rend() || newest->snapshot->id == snapshot.id ? nullptr : &*newest;
 }
 
 Revision rollbackTo(const Revision& earlier) {

@@ -135,6 +135,8 @@ struct Stack {
   bool canRepeatCommit() const;
   // Returns the data as that revision left it. Throws base::ApiError if no snapshot has that.
   const services::StackSnapshot& dataAfter(uint64_t number) const;
+  // Returns the last revision that took a snapshot, unless it took this one.
+  const Revision* newerDataThan(const services::StackSnapshot& snapshot) const;
   // Numbers and appends a revision. The oldest is dropped, unless it is the last good one. A
   // revision of the image watch also spares those that tell the watch which images to leave out.
   void add(Revision revision);
