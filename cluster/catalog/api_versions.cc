@@ -1,5 +1,6 @@
 #include "cluster/catalog/api_versions.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "docker/version.h"
@@ -13,11 +14,17 @@ void ApiVersions::refresh() {
     return;
   }
   if (std::exchange(revision_, nodes_.revision()) == nodes_.revision()) return;
-  engines_.clear();
+  const std::vector<Engine> known = std::exchange(engines_, {});
   oldest_ = newest_ = 0;
   for (const cluster::NodeView& view : nodes_.nodeViews()) {
-    if (view.status == cluster::Status::left || view.record.apiVersion.empty()) continue;
-    const Range range{view.record.minApiVersion, view.record.apiVersion};
+    if (view.status == cluster::Status::left) continue;
+    Range range{view.record.minApiVersion, view.record.apiVersion};
+    // A droverd that has just started has not asked its engine yet.
+    if (range.max.empty()) {
+      const auto earlier = std::ranges::find(known, view.id, &Engine::node);
+      if (earlier == known.end()) continue;
+      range = earlier->range;
+    }
     engines_.push_back({view.id, view.name, range, view.status != cluster::Status::failed});
     if (docker::isOlderVersion(range.max, engines_[oldest_].range.max))
       oldest_ = engines_.size() - 1;
