@@ -93,8 +93,9 @@ class Inventory {
 }  // namespace
 
 std::string protectCommand(const std::string& name) {
-  const bool isPlain = std::ranges::all_of(name, [](unsigned char each) {
-    return std::isalnum(each) || std::string_view("/:._-").find(each) != std::string_view::npos;
+  const bool isPlain = std::ranges::all_of(name, [](char each) {
+    return std::isalnum(static_cast<unsigned char>(each)) ||
+           std::string_view("/:._-").find(each) != std::string_view::npos;
   });
   return "docker drover volume add " + (isPlain ? name : cli::shellQuoted(name));
 }

@@ -189,7 +189,8 @@ class RuleCheck {
 
   void checkJobs() {
     for (const auto& [name, reason] : facts_.failedJobs)
-      add(true, name, "", ("The last run of job " + name).append(" did not succeed: ") + reason);
+      add(true, name, "",
+          ("The last run of job " + name).append(" did not succeed: ").append(reason));
   }
 
   void checkVolumes(const std::map<std::string, std::string>& reasons, const char* verdict) {

@@ -89,7 +89,7 @@ void CommandRuns::reconcile() {
 std::string CommandRuns::nodeFor(const Job& job, const std::string& avoided) const {
   const auto containers = jobs_.containersOf(job);
   if (containers.empty()) return {};
-  const std::string active = history_.activeNodeOf(job.id);
+  std::string active = history_.activeNodeOf(job.id);
   if (!active.empty()) return active;
   const auto other = std::ranges::find_if(
       containers, [&avoided](const auto* each) { return each->second.owner.text() != avoided; });

@@ -30,15 +30,14 @@ TaskOutcome outcomeOf(const services::Service& service,
   uint64_t ended = 0;
   for (const auto& [key, place] : places) {
     const services::Task& last = *place.tasks.front();
+    const bool hasGivenUp =
+        isWanted(last) && isOver(last.state) && !restartOf(service.asked.restart, place, true);
+    const bool isLost =
+        !isWanted(last) && (isGlobal(service.asked.mode) || isRunOnce(service, key.first, place));
     if (std::ranges::count(place.tasks, services::State::complete, &services::Task::state) > 0) {
       ended++;
-    } else if (isWanted(last) && isOver(last.state) &&
-               !restartOf(service.asked.restart, place, true)) {
+    } else if (hasGivenUp || isLost) {
       ended++;
-      outcome.failed = &last;
-    } else if ((isGlobal(service.asked.mode) || isRunOnce(service, key.first, place)) &&
-               !isWanted(last)) {
-      ended++;  // its node is lost
       outcome.failed = &last;
     }
   }

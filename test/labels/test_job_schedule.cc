@@ -9,7 +9,7 @@
 
 namespace {
 
-int64_t midnightOf(unsigned month, unsigned day) {
+int64_t midnightOf(int month, int day) {
   const std::chrono::sys_days date = std::chrono::year(2026) / month / day;
   return std::chrono::sys_seconds(date).time_since_epoch().count();
 }

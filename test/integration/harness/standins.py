@@ -14,8 +14,8 @@ from harness import toolchain
 from harness.engine import REPOSITORY
 
 PACKAGES = "postgresql-15 postgresql-client-15 libpq5 libicu72 redis-tools libjemalloc2 liblzf1 libatomic1".split()
-MARIADB = """mariadb-server mariadb-server-core mariadb-client mariadb-client-core libmariadb3 liburing2 libpmem1 libndctl6
-libdaxctl1 libnuma1 libaio1""".split()
+MARIADB = """mariadb-server mariadb-server-core mariadb-client mariadb-client-core libmariadb3 liburing2 libpmem1
+libndctl6 libdaxctl1 libnuma1 libaio1""".split()
 DEBIAN = toolchain.CACHE / "standins"
 POSTGRES = "usr/lib/postgresql/15"
 TRAEFIK_VERSION = "3.7.1"
@@ -55,7 +55,8 @@ def _import(node, tag: str, programs: dict[str, Path], folders: tuple[str, ...] 
     with tempfile.NamedTemporaryFile() as archive:
         with tarfile.open(archive.name, "w", dereference=True) as tar:
             for folder in folders:
-                tar.add(DEBIAN / folder, folder.lstrip("/"), filter=lambda each: None if "bitcode" in each.name else each)
+                tar.add(DEBIAN / folder, folder.lstrip("/"),
+                        filter=lambda each: None if "bitcode" in each.name else each)
             for path, source in files.items():
                 tar.add(source, path.lstrip("/"))
             for applet in subprocess.check_output([busybox, "--list"], text=True).split():
