@@ -1,6 +1,7 @@
 #include "storage/restored_workloads.h"
 
 #include "base/url.h"
+#include "storage/jobs/followers.h"
 #include "workloads/services/spec/spec_json.h"
 
 namespace storage {

@@ -1,6 +1,7 @@
 #include "storage/jobs/arrivals.h"
 
 #include "base/wall_clock.h"
+#include "storage/jobs/followers.h"
 #include "storage/jobs/home_check.h"
 #include "storage/model/loss.h"
 

@@ -2,6 +2,7 @@
 
 #include "storage/jobs/adoption.h"
 #include "storage/jobs/bound_directory.h"
+#include "storage/jobs/followers.h"
 #include "storage/jobs/home_check.h"
 #include "storage/jobs/host_paths.h"
 #include "storage/jobs/users.h"

@@ -63,8 +63,6 @@ void refuseTaskAbove(const User& user, const std::vector<Volume>& volumes);
 // Throws base::ApiError for a running task that mounts the volume but is not held back with it.
 void refuseUnboundTask(const Site& site, const catalog::ContainerIndex::Entry& user,
                        const Volume& volume);
-// Starts those that ran and still exist, and restarts the containers that use their network.
-base::Task<> startFollowers(Site& site, std::vector<Follower> containers);
 
 // A home has this record for each container that its kept restart policy wants to run. It may be
 // stopped for now, as after a reboot, and its successor must still start.

@@ -5,6 +5,7 @@
 
 #include "base/duration.h"
 #include "base/scope_guard.h"
+#include "storage/jobs/followers.h"
 #include "storage/worker/markers.h"
 
 namespace storage {
