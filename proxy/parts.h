@@ -134,7 +134,7 @@ struct Parts : Foundation {
                       storage, monitoring, providers,    options.settings};
   zones::Module zones{context, ingress, services, providers};
   logs::Module logs{context, options.settings, options.agent.stateDir};
-  cron::Module cron{context, services, options.agent.stateDir};
+  cron::Module cron{context, services, orchestrator.lostHosts, options.agent.stateDir};
   alerts::Module alerts{context, overlay,    ingress,   services, hooks,
                         storage, monitoring, providers, cron};
   apps::Module apps{context,  scheduler, overlay,        ingress,          orchestrator,

@@ -125,6 +125,7 @@ std::vector<std::string> CommandRuns::startHere(std::vector<Run> runs) {
     const bool isKnown = history_.has(run);
     if (isKnown) taken.push_back(run.id);
     if (isKnown || !job || !job->isCommand() || !self) continue;
+    if (active_.contains(run.job) && active_[run.job]->mayHaveEnded) continue;
     run.node = self->name;
     if (active_.contains(run.job) && !job->asked.replaces) {
       saved.push_back(
@@ -154,6 +155,7 @@ std::vector<std::string> CommandRuns::startHere(std::vector<Run> runs) {
 void CommandRuns::launch(const Run& run) {
   auto active = std::make_shared<Active>();
   active->run = run;
+  active->mayHaveEnded = !run.exec.empty();
   std::shared_ptr<Active> replaced = std::exchange(active_[run.job], active);
   controller_.spawn(carryOut(std::move(active), std::move(replaced)));
 }
@@ -248,6 +250,7 @@ base::Task<> CommandRuns::execute(Active& active) {
   } else {
     const rapidjson::Document earlier = co_await inspectExec(run.exec);
     isUnderWay = hasBegun(earlier);
+    active.mayHaveEnded = isUnderWay && !base::isTrue(earlier, "Running");
     if (isUnderWay)
       active.output = "(droverd was restarted during this run, so its output is lost)\n";
   }
@@ -257,12 +260,12 @@ base::Task<> CommandRuns::execute(Active& active) {
   if (active.isStreaming) reading.spawn(stream(active));
   rapidjson::Document exec;
   for (;;) {
-    if (!active.interruption && nowMs() >= run.deadline) active.interruption = state::timedOut;
-    if (active.interruption) break;
     if (!active.isStreaming) {
       exec = co_await inspectExec(run.exec);
       if (!base::isTrue(exec, "Running")) break;
     }
+    if (!active.interruption && nowMs() >= run.deadline) active.interruption = state::timedOut;
+    if (active.interruption) break;
     timer.start(active.isStreaming ? milliseconds(run.deadline - nowMs() + 1) : execPoll,
                 [&active] { active.changed.fire(); });
     co_await active.changed.wait();

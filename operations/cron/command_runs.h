@@ -40,6 +40,7 @@ class CommandRuns {
     std::string output = {};
     const char* interruption = nullptr;  // the state with which it is to end early
     bool isStreaming = false;
+    bool mayHaveEnded = false;  // while droverd was down, so it is no reason to skip a run
     base::Event changed = {};
   };
   std::vector<std::string> startHere(std::vector<Run> runs);

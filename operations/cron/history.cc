@@ -34,9 +34,8 @@ void keepNewer(std::optional<Run>& known, const std::optional<Run>& other, int64
 
 }  // namespace
 
-History::History(catalog::Context& context, const services::ServiceDirectory& services,
-                 std::string path)
-    : context_(context), services_(services), path_(std::move(path)) {
+History::History(catalog::Context& context, LostNodes lost, std::string path)
+    : context_(context), lost_(lost), path_(std::move(path)) {
   context.feed.on(latestRunsKind, {[this](const auto& record) {
                                      published_[record.name][record.owner] = record.value;
                                    },
@@ -186,7 +185,7 @@ void History::forget(const std::function<bool(const std::string& job)>& isGone) 
 bool History::mayBeRunning(const cluster::NodeId& owner, const Run& run) const {
   const std::optional<cluster::Node> node = context_.locator.node(owner);
   return node && (node->up || (base::unixTime<std::chrono::milliseconds>() < run.deadline &&
-                               !services_.lostNodes().contains(std::string(owner.text()))));
+                               !lost_.contains(*node)));
 }
 
 LatestRuns History::latestOf(const std::string& job) const {

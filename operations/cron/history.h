@@ -10,8 +10,8 @@
 #include <vector>
 
 #include "cluster/catalog/context.h"
+#include "operations/cron/lost_nodes.h"
 #include "operations/cron/run.h"
-#include "workloads/services/store/service_directory.h"
 
 namespace cluster {
 class Database;
@@ -28,7 +28,7 @@ struct LatestRuns {
 
 class History {
  public:
-  History(catalog::Context& context, const services::ServiceDirectory& services, std::string path);
+  History(catalog::Context& context, LostNodes lost, std::string path);
   ~History();
 
   // ---- of this node. A full disk loses the history, but keeps no job from running.
@@ -53,7 +53,7 @@ class History {
   bool mayBeRunning(const cluster::NodeId& owner, const Run& run) const;
 
   catalog::Context& context_;
-  const services::ServiceDirectory& services_;
+  const LostNodes lost_;
   const std::string path_;
   std::unique_ptr<cluster::Database> database_;
   std::map<std::string, LatestRuns> own_;

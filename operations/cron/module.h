@@ -11,11 +11,12 @@
 namespace cron {
 
 struct Module {
-  Module(catalog::Context& c, services::Module& services, const std::string& stateDir)
+  Module(catalog::Context& c, services::Module& services, orchestrator::LostHosts& hosts,
+         const std::string& stateDir)
       : jobs(c, services.directory),
-        history(c, services.directory, stateDir + "/cron.db"),
+        history(c, {services.directory, hosts}, stateDir + "/cron.db"),
         commands(c, jobs, history),
-        serviceRuns(c, services.directory, jobs, history),
+        serviceRuns(c, services.directory, jobs, history, {services.directory, hosts}),
         dispatcher(c, jobs, history, commands, serviceRuns),
         requests(c, jobs, history, commands, serviceRuns) {}
 

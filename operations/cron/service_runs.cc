@@ -87,11 +87,12 @@ bool hasFoundNoNode(const Job& job, const services::ScheduledRun& run,
 }  // namespace
 
 ServiceRuns::ServiceRuns(catalog::Context& context, services::ServiceDirectory& services,
-                         Jobs& jobs, History& history)
+                         Jobs& jobs, History& history, LostNodes lost)
     : context_(context),
       services_(services),
       jobs_(jobs),
       history_(history),
+      lost_(lost),
       controller_(
           context,
           {.name = "cron-services",
@@ -165,11 +166,10 @@ base::Task<Run> ServiceRuns::start(Job job, Run run) {
 
 // After a restart of droverd, a task that is unknown may still run on a node that has not reported.
 bool ServiceRuns::mayFindTasks(const std::string& run) {
-  const std::set<std::string> lost = services_.lostNodes();
   const base::Time now = context_.loop.now();
   base::Time& since = unknownSince_.try_emplace(run, now).first->second;
   for (const cluster::Node& node : context_.nodes.nodes()) {
-    if (!(node.up && node.complete) && !lost.contains(std::string(node.id.text()))) since = now;
+    if (!(node.up && node.complete) && !lost_.contains(node)) since = now;
   }
   return now < since + tasksKnownWithin;
 }

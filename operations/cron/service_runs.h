@@ -16,7 +16,7 @@ namespace cron {
 class ServiceRuns {
  public:
   ServiceRuns(catalog::Context& context, services::ServiceDirectory& services, Jobs& jobs,
-              History& history);
+              History& history, LostNodes lost);
 
   // Does nothing if the run has been started before. Returns it as started, or as skipped.
   base::Task<Run> start(Job job, Run run);
@@ -36,6 +36,7 @@ class ServiceRuns {
   const services::ServiceDirectory& services_;
   Jobs& jobs_;
   History& history_;
+  const LostNodes lost_;
   std::set<std::string> storing_;  // the IDs of the runs whose state is being stored
   std::map<std::string, base::Time> unknownSince_;  // by run, counted while all nodes report
   catalog::Controller controller_;

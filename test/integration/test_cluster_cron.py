@@ -409,3 +409,65 @@ def test_a_command_runs_in_another_replica_while_an_engine_is_down(site):
         eventually(lambda: history(site, "web")[-1]["Node"] not in ("", used), lambda: history(site, "web"))
     finally:
         host.up()
+
+
+def test_a_job_with_retries_does_not_repeat_the_task_of_a_node_that_returns_late(site, tmp_path):
+    site.broken = True
+    site.docker("node", "update", "--availability=pause", site.nodes[0].name)
+    script = "echo $NODE >>/out/runs; until [ -e /out/go ]; do sleep 0.1; done"
+    site.docker(*SERVICE, "--mode=replicated-job", "--name=long", f"--mount=type=bind,src={tmp_path},dst=/out",
+                "--restart-max-attempts=2", "--env=NODE={{.Node.Hostname}}", *labels({"cron.schedule": "off"}),
+                "busybox", "sh", "-c", script)  # fmt: skip
+    site.drover("cron", "run", "--detach", "long")
+    (runs := tmp_path / "runs").touch()
+    late = site.node(eventually(lambda: runs.read_text().strip(), "the run has started"))
+    time.sleep(2)
+    site.kill(*site.nodes)
+    (tmp_path / "go").touch()
+    for node in site.nodes:
+        if node != late:
+            node.start()
+    time.sleep(40)  # The leader waits 30 seconds for absent nodes.
+    late.start()
+    await_runs(site, "long", "succeeded")
+    assert runs.read_text().split() == [late.name]
+
+
+def test_a_node_without_a_quorum_does_not_restart_the_task_of_a_failed_run(site, tmp_path):
+    site.broken = True
+    site.docker(*SERVICE, "--mode=replicated-job", "--name=old", f"--mount=type=bind,src={tmp_path},dst=/out",
+                f"--constraint=node.hostname=={site.nodes[0].name}", "--restart-max-attempts=1", "--restart-delay=1s",
+                *labels({"cron.schedule": "off"}), "busybox", "sh", "-c", "echo start >>/out/runs; false")  # fmt: skip
+    plugin.run(site.via, "cron", "run", "old", status=1)
+    site.kill(*site.nodes)
+    site.nodes[0].start()
+    time.sleep(25)
+    assert (tmp_path / "runs").read_text().split() == ["start"] * 2
+
+
+def test_a_command_that_ended_while_droverd_was_down_has_not_timed_out(site):
+    node = site.nodes[-1]
+    job = {"schedule": "off", "timeout": "10s", "command": "touch /started; sleep 5"}
+    name = container(site, job, f"--label=io.drover.node={node.name}")
+    site.drover("cron", "run", "--detach", name)
+    eventually(lambda: site.via.cli("exec", name, "ls", "/started").returncode == 0, "the command runs")
+    site.kill(node)
+    time.sleep(11)
+    node.start()
+    await_runs(site, name, "succeeded")
+
+
+def test_a_command_stays_active_through_an_outage_that_its_node_may_have(site):
+    site.broken = True
+    for node in site.nodes:
+        site.docker("node", "update", "--label-add=io.drover.lost-after=10m", node.name)
+    job = {"cron.schedule": OFTEN, "cron.command": "sleep 777"}
+    site.docker(*SERVICE, "--mode=global", "--name=web", f"--constraint=node.hostname!={site.via.name}", *labels(job),
+                "busybox", "sleep", "1d")  # fmt: skip
+    node = site.node(await_runs(site, "web", "running")[0]["Node"])
+    await_runs(site, "web", "skipped")
+    site.cut(node)
+    site.await_down(node)
+    time.sleep(10)
+    (other,) = (each for each in site.nodes if each not in (node, site.via))
+    assert "sleep 777" not in other.direct.docker("top", other.direct.docker("ps", "--quiet"))

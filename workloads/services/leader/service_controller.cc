@@ -312,6 +312,7 @@ PlanNodes ServiceController::nodesFor(const Service& service, bool staysWithData
     PlanNode& node = nodes[id];
     node.isLost = parts_.hosts.isLost(each);
     node.hasOriginal = id == original;
+    node.hasReported = each.complete;
     node.keeps = fitting.keeping.contains(id);
     // A node that has just booted may have yet to report the container of a completed task.
     const bool runsOnce = isJob(service.asked.mode) || service.asked.isStep;

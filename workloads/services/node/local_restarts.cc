@@ -64,7 +64,8 @@ void LocalRestarts::reconcile() {
 
 // After a boot nobody may have told of our tasks.
 bool LocalRestarts::isWanted(const Task& task) const {
-  if (!parts_.directory.service(task.service).object) return false;
+  const Service* service = parts_.directory.service(task.service).object;
+  if (!service || service->asked.isScheduled) return false;  // A scheduled job needs a quorum.
   const ServiceDirectory::Tasks& told = parts_.directory.tasksOf(task.service);
   auto known = told.find(task.id);
   return known == told.end() || isLive(known->second);

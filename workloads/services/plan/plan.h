@@ -32,6 +32,7 @@ struct PlanNode {
   bool isPaused = false;
   bool isDrained = false;    // and the service's tasks do not stay with their data
   bool hasOriginal = false;  // of a volume whose name the replicas share
+  bool hasReported = true;   // its containers
 };
 using PlanNodes = std::map<std::string, PlanNode>;  // by id
 

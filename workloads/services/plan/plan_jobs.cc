@@ -21,6 +21,10 @@ Plan planJob(const Service& service, const Places& all, const PlanNodes& nodes, 
   uint64_t under = 0, most = isGlobal(service.asked.mode) ? UINT64_MAX : service.asked.concurrency;
   // Between its runs, a scheduled job gets no task except one that is created as completed.
   const bool isIdle = service.asked.isScheduled && !service.run.isActive && !service.isCompleted;
+  const bool mayLackTasks =
+      service.run.isActive && std::ranges::any_of(nodes, [](const auto& each) {
+        return !each.second.hasReported && !each.second.isLost;
+      });
   std::vector<PlaceKey> open;
   for (auto& [key, place] : places) {
     auto isOfNow = [&](const Task* task) { return task->iteration == service.iteration; };
@@ -57,6 +61,12 @@ Plan planJob(const Service& service, const Places& all, const PlanNodes& nodes, 
     };
     if (is([](const Task* task) { return task->state == State::complete; })) continue;
     if (is([](const Task* task) { return isLive(*task); })) {
+      under++;
+      continue;
+    }
+    // The slot's task may be on a node that has not reported since a restart.
+    if (mayLackTasks && latest.tasks.empty() && key.first > 0 &&
+        key.first <= service.run.placedSlots) {
       under++;
       continue;
     }
