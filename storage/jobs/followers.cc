@@ -1,6 +1,9 @@
 #include "storage/jobs/followers.h"
 
 #include <algorithm>
+#include <set>
+#include <span>
+#include <utility>
 
 #include "base/json.h"
 
@@ -35,34 +38,68 @@ std::vector<std::string> networkUsersOf(const Site& site,
   return ids;
 }
 
-}  // namespace
+// The ID of a container without a record is tried on this node.
+std::optional<cluster::Node> ownerOf(const Site& site, const std::string& container) {
+  const catalog::ContainerIndex::Entry* entry = site.context.index.find(container).entry;
+  return site.context.locator.node(entry ? entry->second.owner : site.context.nodes.self());
+}
 
-base::Task<> startFollowers(Site& site, std::vector<Follower> containers) {
-  std::string firstError;
-  for (const Follower& each : containers) {
-    const catalog::ContainerIndex::Entry* entry = site.context.index.find(each.id).entry;
-    std::optional<cluster::Node> node =
-        site.context.locator.node(entry ? entry->second.owner : site.context.nodes.self());
-    if (!each.ran || !node) continue;
-    const std::vector<std::string> joined =
-        entry ? networkUsersOf(site, *entry) : std::vector<std::string>();
-    catalog::NodeReply reply = co_await site.context.nodeClient.start(*node, each.id);
-    for (int retry = 0; retry < startRetries && mayBeTemporary(reply); retry++) {
-      co_await base::sleepFor(site.context.loop, retryStartAfter);
-      reply = co_await site.context.nodeClient.start(*node, each.id);
-    }
-    if (!reply.done && reply.status != 404 && firstError.empty())
-      firstError = "cannot start container " + each.id.substr(0, 12) + ": " + reply.why();
-    if (reply.status != 204) continue;
-    // They still have the network namespace of its previous run, which has lost its interfaces.
-    for (const std::string& id : joined) {
-      if (std::ranges::count(containers, id, &Follower::id) > 0) continue;
-      reply = co_await site.context.nodeClient.restart(*node, id);
-      if (!reply.done && reply.status != 404 && firstError.empty())
-        firstError = "cannot restart container " + id.substr(0, 12) + ": " + reply.why();
+base::Task<catalog::NodeReply> startPatiently(Site& site, cluster::Node node, std::string id) {
+  catalog::NodeReply reply = co_await site.context.nodeClient.start(node, id);
+  for (int retry = 0; retry < startRetries && mayBeTemporary(reply); retry++) {
+    co_await base::sleepFor(site.context.loop, retryStartAfter);
+    reply = co_await site.context.nodeClient.start(node, id);
+  }
+  co_return reply;
+}
+
+// A container that has joined another one keeps the network namespace of that one's previous run,
+// which has lost its interfaces. `started` is in the order of the starts. Returns the first error.
+base::Task<std::string> restartNetworkUsers(Site& site, std::vector<std::string> started) {
+  std::string error;
+  std::set<std::string> restarted;
+  for (size_t i = 0; i < started.size(); i++) {
+    const catalog::ContainerIndex::Entry* entry = site.context.index.find(started[i]).entry;
+    const std::optional<cluster::Node> node = ownerOf(site, started[i]);
+    if (!entry || !node) continue;
+    const std::vector<std::string> users = networkUsersOf(site, *entry);
+    for (const std::string& id : users) {
+      const bool isLater = std::ranges::count(std::span(started).subspan(i), id) > 0;
+      if (isLater || !restarted.insert(id).second) continue;
+      const catalog::NodeReply reply = co_await site.context.nodeClient.restart(*node, id);
+      if (reply.done) started.push_back(id);
+      if (!reply.done && reply.status != 404 && error.empty())
+        error = "cannot restart container " + id.substr(0, 12) + ": " + reply.why();
     }
   }
-  if (!firstError.empty()) throw std::runtime_error(firstError);
+  co_return error;
+}
+
+}  // namespace
+
+// A container cannot start before one whose namespaces it uses, so those that fail get another turn
+// for as long as others have started.
+base::Task<> startFollowers(Site& site, std::vector<Follower> containers) {
+  std::vector<std::string> started;
+  std::string error;
+  for (bool hasProgressed = true; hasProgressed && !containers.empty();) {
+    const std::vector<Follower> round = std::exchange(containers, {});
+    const size_t before = started.size();
+    error.clear();
+    for (const Follower& each : round) {
+      const std::optional<cluster::Node> node = ownerOf(site, each.id);
+      if (!each.ran || !node) continue;
+      const catalog::NodeReply reply = co_await startPatiently(site, *node, each.id);
+      if (reply.status == 204) started.push_back(each.id);
+      if (reply.done || reply.status == 404) continue;
+      containers.push_back(each);
+      if (error.empty())
+        error = "cannot start container " + each.id.substr(0, 12) + ": " + reply.why();
+    }
+    hasProgressed = started.size() > before;
+  }
+  const std::string later = co_await restartNetworkUsers(site, std::move(started));
+  if (!error.empty() || !later.empty()) throw std::runtime_error(error.empty() ? later : error);
 }
 
 }  // namespace storage

@@ -415,3 +415,14 @@ def test_a_container_keeps_the_network_that_it_shares_with_a_restored_one(site, 
         action()
         namespace = vpn.sh("readlink /proc/self/ns/net")
         assert site.docker("exec", "client", "readlink", "/proc/self/ns/net") == namespace
+
+
+def test_a_group_is_restored_through_a_container_that_uses_the_network_of_another(site, tmp_path):
+    policy = SELECTS | {"snapshot.group": "media"}
+    for name in ("vpn", "client"):
+        (tmp_path / name).mkdir()
+    vpn = Bound(site, tmp_path / "vpn", policy)
+    client = Bound(site, tmp_path / "client", policy, f"--network=container:{vpn.container}")
+    client.snapshot()
+    assert vpn.name in client.do("restore", "--force")
+    assert client.sh("readlink /proc/self/ns/net") == vpn.sh("readlink /proc/self/ns/net")
