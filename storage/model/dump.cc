@@ -41,7 +41,10 @@ errors=$(sed '1,/^.connect /s/^DROP DATABASE IF EXISTS \(.*\);/UPDATE pg_databas
   psql --no-password --no-psqlrc --set=VERBOSITY=verbose postgres 2>&1 >/dev/null) || exit
 ! printf '%s\n' "$errors" | grep -E ':  [0-9A-Z]{5}: ' | grep -qvE ':  (0[01]...|42710|55006|2BP01): '
 )sh",
-    R"sh(sed -e '1,/^.connect /s/^DROP DATABASE IF EXISTS \(.*\);/UPDATE pg_database SET datistemplate = false WHERE quote_ident(datname) = $n$\1$n$; &/' \
+    R"sh(busy=$(psql --no-password -XAt postgres </dev/null -c "SELECT string_agg(DISTINCT datname, chr(32))
+  FROM pg_stat_activity WHERE pid <> pg_backend_pid() AND backend_type !~ \$\$^autovacuum\$\$") || exit
+if [ -n "$busy" ]; then echo "nothing was loaded; stop the clients of these databases first: $busy" >&2; exit 1; fi
+sed -e '1,/^.connect /s/^DROP DATABASE IF EXISTS \(.*\);/UPDATE pg_database SET datistemplate = false WHERE quote_ident(datname) = $n$\1$n$; &/' \
   -e '1,/^.connect /s/^.connect /\\set ON_ERROR_STOP on &/' | psql --no-password --quiet postgres)sh"};
 
 // The system databases are left out, because they do not load into another version. A client

@@ -67,7 +67,7 @@ def test_a_load_fails_rather_than_append_to_a_database_in_use(site):
     sleepers = "SELECT count(*) FROM pg_stat_activity WHERE wait_event = 'PgSleep'"
     eventually(lambda: site.docker(*login, name, "psql", "-U", "shop", "-Atc", sleepers) == "1", "the session")
     load, exported = load_of(site, dump)
-    assert site.via.cli(*login, "-i", name, *load, input=exported).returncode != 0
+    assert site.via.cli(*login, "-i", name, *load, input=exported).stderr.endswith(b"databases first: shop\n")
     assert site.docker("exec", name, "sh", "-c", server.rows) == rows
 
 
