@@ -173,7 +173,7 @@ base::Task<std::string> HomeRequests::update(std::string request) {
 }
 
 base::Task<> HomeRequests::changeLabels(std::string id, labels::Labels added,
-                                        std::vector<std::string> removed) {
+                                        std::vector<std::string> removed, bool isDefault) {
   Directory::Change change = [&](Volume& volume) {
     for (const std::string& key : removed) {
       if (volume.overrides.erase(key) == 0)
@@ -184,6 +184,7 @@ base::Task<> HomeRequests::changeLabels(std::string id, labels::Labels added,
                                       : ""));
     }
     for (const auto& [key, value] : added) volume.overrides[key] = value;
+    if (added.contains(labels::replicaCountLabel)) volume.hasDefaultReplica = isDefault;
     derivePolicy(volume);
     if (!volume.policyError.empty()) throw base::ApiError(400, volume.policyError);
     return true;
@@ -221,7 +222,7 @@ base::Task<std::string> HomeRequests::prepareSnapshot(std::string name) {
     throw base::ApiError(409, volume.policyError);
   if (volume.policy.replicas == 0 && volume.policy.consistency == labels::Consistency::pause) {
     const labels::Labels replica{{labels::replicaCountLabel, "1"}};
-    co_await changeLabels(id, replica, std::vector<std::string>());
+    co_await changeLabels(id, replica, std::vector<std::string>(), true);
   }
   co_await awaitReplica(id);
   co_return id;

@@ -57,7 +57,8 @@ class HomeRequests {
   base::Task<> runPromote(Forwarded<api::VolumePromotion> asked, Job& job);
   base::Task<> runAccept(Forwarded<api::Empty> asked, Job& job);
   base::Task<> awaitReplica(std::string id);
-  base::Task<> changeLabels(std::string id, labels::Labels added, std::vector<std::string> removed);
+  base::Task<> changeLabels(std::string id, labels::Labels added, std::vector<std::string> removed,
+                            bool isDefault = false);
   // Makes the task's error the volume's.
   base::Task<std::string> reported(std::string id, std::string activity, const char* hookEvent,
                                    base::Task<std::string> task);

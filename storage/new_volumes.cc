@@ -68,6 +68,7 @@ Volume successorOf(const Volume& old) {
   volume.containerLabels = old.containerLabels;
   volume.labelSource = old.labelSource;
   volume.overrides = old.overrides;
+  volume.hasDefaultReplica = old.hasDefaultReplica;
   volume.validLabels = old.validLabels;
   volume.project = old.project;
   volume.companions = old.companions;

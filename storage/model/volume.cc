@@ -122,11 +122,13 @@ bool isProtectedDump(const Volume& volume) {
 
 labels::Labels Volume::effectiveLabels() const {
   labels::Labels all = overrides;
+  if (hasDefaultReplica) all.erase(labels::replicaCountLabel);
   // The containers of a shared volume are on any node, and their labels are meant for other
   // volumes.
   if (!labels::decodeStorage(volumeLabels).policy.isShared)
     all.insert(containerLabels.begin(), containerLabels.end());
   all.insert(volumeLabels.begin(), volumeLabels.end());
+  all.insert(overrides.begin(), overrides.end());
   all.erase(labels::restoreFromLabel);
   return all;
 }
@@ -196,6 +198,7 @@ std::string encodeVolume(const Volume& volume) {
   json.member("definition", volume.definition).member("external", volume.isExternal);
   json.members("volumeLabels", volume.volumeLabels);
   json.members("containerLabels", volume.containerLabels).members("overrides", volume.overrides);
+  if (volume.hasDefaultReplica) json.member("defaultReplica", true);
   json.member("labelSource", volume.labelSource).members("restarts", volume.restarts);
   if (volume.validLabels != volume.effectiveLabels() && !volume.validLabels.empty())
     json.members("validLabels", volume.validLabels);
@@ -258,6 +261,7 @@ std::optional<Volume> decodeVolume(std::string_view id, std::string_view text) {
   volume.volumeLabels = readLabels(json, "volumeLabels");
   volume.containerLabels = readLabels(json, "containerLabels");
   volume.overrides = readLabels(json, "overrides");
+  volume.hasDefaultReplica = base::isTrue(json, "defaultReplica");
   volume.labelSource = base::text(json, "labelSource");
   volume.validLabels = readLabels(json, "validLabels");
   volume.project = base::text(json, "project");

@@ -108,9 +108,10 @@ struct Volume {
 
   // Later ones override earlier ones.
   labels::Labels volumeLabels, containerLabels, overrides;
-  std::string labelSource;     // the container or service that containerLabels come from
-  labels::Labels validLabels;  // the last effective labels that did not contradict each other
-  std::string project;         // the Compose project or stack, in which a group's name applies
+  bool hasDefaultReplica = false;  // a snapshot has added the replica count to `overrides`
+  std::string labelSource;         // the container or service that containerLabels come from
+  labels::Labels validLabels;      // the last effective labels that did not contradict each other
+  std::string project;             // the Compose project or stack, in which a group's name applies
   // The IDs of the volumes that its containers also write to. They outlive the containers.
   // After a restore, one can also be the backup ID of such a volume.
   std::set<std::string> companions;
