@@ -59,6 +59,7 @@ StackSnapshots::StackSnapshots(Site& site, Operations& operations, HomeRequests&
     : site_(site), operations_(operations), home_(home) {
   site.peers.handle("prepare-snapshot", std::bind_front(&StackSnapshots::prepareHere, this));
   site.peers.handle("snapshot-stack", std::bind_front(&StackSnapshots::takeHere, this));
+  site.peers.handle("rehearse-stack", std::bind_front(&StackSnapshots::rehearseHere, this));
   site.peers.handle("restore-stack", std::bind_front(&StackSnapshots::restoreHere, this));
 }
 
@@ -268,6 +269,18 @@ base::Task<std::string> StackSnapshots::describe(std::string stack,
     co_await requireRestartable(site_, std::move(others));
   }
   co_return namesOf(volumes) + " as of " + base::timeText(sources.front().snapshot.timeMs / 1000);
+}
+
+base::Task<std::string> StackSnapshots::rehearseHere(std::string request) {
+  std::vector<RestoreSource> sources =
+      co_await sourcesOf(base::decodeJson<services::StackSnapshot>(base::parseJson(request)));
+  co_await operations_.rollbacks.rehearse(std::move(sources));
+  co_return "{}";
+}
+
+base::Task<> StackSnapshots::rehearse(services::StackSnapshot snapshot) {
+  const std::string home = site_.volumes.get(snapshot.volumes.at(0)).home;
+  co_await site_.peers.call(home, "rehearse-stack", base::encodeJson(snapshot), longestJob);
 }
 
 base::Task<std::string> StackSnapshots::restoreHere(std::string request) {

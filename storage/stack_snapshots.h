@@ -21,6 +21,7 @@ class StackSnapshots : public services::StackData {
                                            std::string name) override;
   base::Task<std::string> describe(std::string stack, services::StackSnapshot snapshot,
                                    bool isMember) override;
+  base::Task<> rehearse(services::StackSnapshot snapshot) override;
   base::Task<> restore(services::StackSnapshot snapshot) override;
 
  private:
@@ -38,6 +39,7 @@ class StackSnapshots : public services::StackData {
   base::Task<std::vector<RestoreSource>> sourcesOf(services::StackSnapshot snapshot);
   base::Task<std::string> prepareHere(std::string request);
   base::Task<std::string> takeHere(std::string request);
+  base::Task<std::string> rehearseHere(std::string request);
   base::Task<std::string> restoreHere(std::string request);
 
   Site& site_;

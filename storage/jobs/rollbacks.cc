@@ -38,16 +38,18 @@ bool replacesUnfinished(const std::vector<Volume>& volumes) {
 Rollbacks::Rollbacks(Site& site, Snapshots& snapshots, Restores& restores)
     : site_(site), snapshots_(snapshots), restores_(restores) {
   site.meetings.handle("roll-back", std::bind_front(&Rollbacks::runForPeer, this));
+  site.meetings.handle("rehearse-roll-back", std::bind_front(&Rollbacks::rehearsePart, this));
 }
 
-base::Task<> Rollbacks::rollBack(std::vector<RestoreSource> sources, Job& job) {
+// Returns the request for each home.
+std::map<std::string, std::string> Rollbacks::requestsFor(const std::vector<RestoreSource>& sources,
+                                                          const std::string& id) const {
   std::vector<Volume> volumes;
   std::vector<std::string> members;
   for (const RestoreSource& each : sources) {
     volumes.push_back(site_.volumes.get(each.volume.id));
     members.push_back(each.volume.backupId);
   }
-  const std::string id = catalog::randomId();
   Snapshot safety{newSnapshotId(), 0, datedName(beforeRestoreName)};
   safety.isOfStack = sources.front().snapshot.isOfStack;
   std::map<std::string, std::string> requests;
@@ -64,6 +66,31 @@ base::Task<> Rollbacks::rollBack(std::vector<RestoreSource> sources, Job& job) {
     }
     requests[node] = json.endObject().endObject().text();
   }
+  return requests;
+}
+
+base::Task<> Rollbacks::rehearse(std::vector<RestoreSource> sources) {
+  std::map<std::string, std::string> requests = requestsFor(sources, "");
+  Meetings::Part own = std::bind_front(&Rollbacks::rehearsePart, this);
+  co_await site_.meetings.convene("rehearse-roll-back", std::move(requests), std::move(own));
+}
+
+base::Task<> Rollbacks::rehearsePart(Party& party, std::string request) {
+  Job job;
+  Part part = partOf(job, party, request);
+  base::KeyedLock::Guard repositories;
+  co_await party.inTurn(site_.locks.acquireInto(repositories, snapshotLock, part.ids));
+  const std::string error = co_await errorOf(checkData(part));
+  for (const Restores::Staged& each : part.staged) co_await errorOf(restores_.discard(each));
+  if (!error.empty()) throw std::runtime_error(error);
+}
+
+base::Task<> Rollbacks::rollBack(std::vector<RestoreSource> sources, Job& job) {
+  std::vector<Volume> volumes;
+  volumes.reserve(sources.size());
+  for (const RestoreSource& each : sources) volumes.push_back(each.volume);
+  const std::string id = catalog::randomId();
+  std::map<std::string, std::string> requests = requestsFor(sources, id);
   Meetings::Part own = std::bind_front(&Rollbacks::runPart, this, std::ref(job));
   const std::string error =
       co_await errorOf(site_.meetings.convene("roll-back", std::move(requests), std::move(own)));
@@ -84,7 +111,7 @@ base::Task<> Rollbacks::runForPeer(Party& party, std::string request) {
     throw std::runtime_error("the volumes are restored, but " + job.warnings.front());
 }
 
-base::Task<> Rollbacks::runPart(Job& job, Party& party, std::string request) {
+Rollbacks::Part Rollbacks::partOf(Job& job, Party& party, const std::string& request) const {
   const rapidjson::Document json = base::parseJson(request);
   Part part{job, party, {}, readSnapshot(base::child(json, "Safety"))};
   part.safety.with = base::texts(json, "Group");
@@ -98,9 +125,15 @@ base::Task<> Rollbacks::runPart(Job& job, Party& party, std::string request) {
     part.sources.push_back({site_.volumes.get(id), readSnapshot(*snapshot)});
     part.ids.push_back(id);
   }
+  return part;
+}
+
+base::Task<> Rollbacks::runPart(Job& job, Party& party, std::string request) {
+  Part part = partOf(job, party, request);
   base::KeyedLock::Guard repositories, files;
   co_await party.inTurn(site_.locks.acquireInto(repositories, snapshotLock, part.ids));
-  std::string error = co_await errorOf(check(part));
+  std::string error = co_await errorOf(checkUsers(part));
+  if (error.empty()) error = co_await errorOf(checkData(part));
   if (error.empty())
     error = co_await errorOf(party.inTurn(site_.locks.acquireInto(files, captureLock, part.ids)));
   if (error.empty()) error = co_await errorOf(replace(part));
@@ -120,11 +153,14 @@ std::vector<Volume> Rollbacks::volumesOf(const Part& part) const {
 }
 
 // The containers still run.
-base::Task<> Rollbacks::check(Part& part) {
+base::Task<> Rollbacks::checkUsers(Part& part) {
   for (const Volume& each : volumesOf(part)) refuseUnboundTasks(site_, each);
   const std::vector<User> users = co_await usersOf(site_, volumesOf(part));
   for (const User& each : users) refuseTaskAbove(each, volumesOf(part));
   co_await requireRestartable(site_, users);
+}
+
+base::Task<> Rollbacks::checkData(Part& part) {
   for (const std::string& id : part.ids) co_await checkHome(site_, id);
   const std::vector<Volume> volumes = volumesOf(part);
   const bool isAnyLost =

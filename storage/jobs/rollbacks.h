@@ -4,6 +4,7 @@
 // that can fail, stops the containers, saves the current data, and writes the snapshot. No
 // container starts before all volumes are written.
 
+#include <map>
 #include <string>
 #include <vector>
 
@@ -18,6 +19,8 @@ class Rollbacks {
 
   // The home of the first volume must be this node.
   base::Task<> rollBack(std::vector<RestoreSource> sources, Job& job);
+  // Checks that the snapshots can be read and that the disks have room, and stops no container.
+  base::Task<> rehearse(std::vector<RestoreSource> sources);
 
  private:
   struct Part {
@@ -30,10 +33,15 @@ class Rollbacks {
     std::vector<Restores::Staged> staged = {};
     bool isBegun = false;
   };
+  std::map<std::string, std::string> requestsFor(const std::vector<RestoreSource>& sources,
+                                                 const std::string& id) const;
+  Part partOf(Job& job, Party& party, const std::string& request) const;
+  base::Task<> rehearsePart(Party& party, std::string request);
   base::Task<> runForPeer(Party& party, std::string request);
   base::Task<> runPart(Job& job, Party& party, std::string request);
   std::vector<Volume> volumesOf(const Part& part) const;
-  base::Task<> check(Part& part);
+  base::Task<> checkUsers(Part& part);
+  base::Task<> checkData(Part& part);
   base::Task<> checkSafetySnapshot(Volume volume);
   base::Task<> stopContainers(Part& part);
   base::Task<> saveCurrent(Part& part);

@@ -124,3 +124,42 @@ def test_a_rollback_past_a_failed_deploy_names_the_newer_snapshot(site, shop):
     shop("v2", starts=False, status=1)
     shop("v3", starts=False, status=1)
     assert "pass --to 2" in "".join(plugin.run(site.via, "stack", "rollback", "shop", "--with-data", "--force"))
+
+
+def test_a_rollback_without_room_for_the_data_stops_nothing(site, shop, tmp_path):
+    stacks.on_host(site.nodes[2], "mount", "-t", "tmpfs", "-o", "size=12m", "tmpfs", tmp_path / "files")
+    try:
+        shop("v1", "--snapshot")
+        shop.directory.awaits(bool, "the directory is adopted")
+        stacks.run_in(site.via, "shop_web", "dd if=/dev/urandom of=/data/old bs=1M count=7")
+        shop("v2")
+        stacks.run_in(site.via, "shop_web", "rm /data/old; dd if=/dev/urandom of=/data/new bs=1M count=9")
+        assert "nothing was changed" in plugin.run(site.via, "stack", "rollback", "shop", "--with-data", "--force",
+                                                   status=1)[1]  # fmt: skip
+        assert schemas(site) == [["v1", "v2"]] * 2
+    finally:
+        stacks.on_host(site.nodes[2], "busybox", "umount", "-l", tmp_path / "files")
+
+
+def test_a_rollback_with_data_replaces_a_local_file_that_the_application_has_changed(site, shop, tmp_path):
+    def deploy(text):
+        service = {"image": "busybox", "init": True, "command": "sleep 1d", "volumes": ["./data:/data"]}
+        stacks.write(tmp_path / "wiki", {"compose.yml": json.dumps({"services": {"app": service}}), "data/mode": text})
+        stacks.deploy(site.via, "wiki", "-c", tmp_path / "wiki/compose.yml", "--snapshot")
+
+    deploy("one")
+    deploy("two")
+    stacks.run_in(site.via, "wiki_app", "echo migrated >/data/mode")
+    site.drover("stack", "rollback", "wiki", "--with-data", "--force")
+    assert stacks.run_in(site.via, "wiki_app", "cat /data/mode") == "one"
+
+
+def test_a_label_replaces_the_replica_count_that_a_snapshot_has_set(site):
+    def run(*options):
+        return site.docker("run", "-d", "--init", "-vnotes:/data", *options, "busybox", "sleep", "1d")
+
+    first, notes = run(), Volume(site, "notes")
+    notes.snapshot()
+    site.docker("rm", "--force", first)
+    run("--label=io.drover.replica.count=2")
+    notes.awaits(lambda status: status["Policy"] == {"io.drover.replica.count": "2"}, "the container's count")

@@ -386,6 +386,11 @@ base::Task<> MountPlanner::check(const DeployRequest& request, const StackSpecs&
     throw base::ApiError(409, "node " + earlier.front() +
                                   " runs an earlier release of drover, which cannot mount the "
                                   "files of this revision; upgrade that node first");
+  const bool restoresData = draft.revision.restores.has_value();
+  if (restoresData && !(request.keepLive.empty() && request.useLocal.empty()))
+    throw base::ApiError(400,
+                         "--with-data restores the files of the snapshot; omit --keep-live and "
+                         "--use-local");
   draft.revision.keepLive = volumePathsOf(draft.content.mounts, request.keepLive, request.useLocal);
   draft.revision.useLocal = volumePathsOf(draft.content.mounts, request.useLocal, request.keepLive);
   for (const auto* given : {&request.keepLive, &request.useLocal}) {
@@ -408,7 +413,8 @@ base::Task<> MountPlanner::check(const DeployRequest& request, const StackSpecs&
   }
   auto running = volumeTreesIn(live);
   for (const auto& [volume, trees] : volumeTreesIn(wanted)) {
-    if (!isSettled || running[volume] != trees) volumes[volume].first.tree = *trees.begin();
+    if (!restoresData && (!isSettled || running[volume] != trees))
+      volumes[volume].first.tree = *trees.begin();
   }
   for (auto& each : volumes) {
     each.second.first.volume = each.first;

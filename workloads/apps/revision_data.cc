@@ -20,6 +20,18 @@ base::Task<std::string> RevisionData::prepare(Stack stack, std::function<bool()>
     }
   }
   if (!stack.current().needsRestore()) co_return std::string();
+  // A stack that is stopped has nothing to lose, and a former leader may have begun its restore.
+  const StackSpecs live = stacks_.live(stack.name).specs;
+  const auto isRunning = [](const auto& each) { return !isStopped(each.second); };
+  if (std::ranges::all_of(live.services, isRunning)) {
+    try {
+      co_await site_.data.rehearse(*stack.current().restores);
+    } catch (const std::exception& error) {
+      co_return std::string("nothing was changed, because its data cannot be restored: ") +
+          error.what();
+    }
+    if (!isWanted()) co_return std::string();
+  }
   base::Task<> work = restore(stack, isWanted);
   const base::Status restored = co_await base::statusOf(std::move(work));
   if (restored.code() == 503) restored.throwIfFailed();

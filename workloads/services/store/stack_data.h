@@ -38,6 +38,8 @@ class StackData {
   // Checks that the snapshot can be restored, and returns the names of its volumes and its time.
   virtual base::Task<std::string> describe(std::string stack, StackSnapshot snapshot,
                                            bool isMember) = 0;
+  // Reads the snapshot and checks that the disks have room for its restore. Tasks may still run.
+  virtual base::Task<> rehearse(StackSnapshot snapshot) = 0;
   // No task may use the volumes. An error with status 503 means that some volumes may be written
   // already, so that the call has to be repeated.
   virtual base::Task<> restore(StackSnapshot snapshot) = 0;
