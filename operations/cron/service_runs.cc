@@ -11,7 +11,7 @@
 namespace cron {
 namespace {
 
-constexpr base::milliseconds taskPoll(250);
+constexpr base::milliseconds taskPoll(250), takesOverWithin(40'000);
 // The leader publishes a task a moment after its node has reported the container.
 constexpr std::chrono::seconds tasksKnownWithin(3);
 constexpr size_t maxOutputTasks = 10;
@@ -98,7 +98,11 @@ ServiceRuns::ServiceRuns(catalog::Context& context, services::ServiceDirectory& 
           {.name = "cron-services",
            .runsOn = catalog::RunsOn::serviceLeader,
            .resync = std::chrono::minutes(10)},
-          [this] { reconcile(); }, [this] { unknownSince_.clear(); }) {
+          [this] { reconcile(); },
+          [this] {
+            unknownSince_.clear();
+            leadsSince_ = 0;
+          }) {
   services.onChange([this](const services::ServiceDirectory::Change& change) {
     if (change.service && change.service->run.isActive) controller_.wakeAfter(taskPoll);
   });
@@ -174,7 +178,15 @@ bool ServiceRuns::mayFindTasks(const std::string& run) {
   return now < since + tasksKnownWithin;
 }
 
+// A new leader first has to learn whether the tasks of an earlier run have ended in time.
+bool ServiceRuns::hasTimedOut(const Job& job, const Run& run) const {
+  const int64_t now = base::unixTime<base::milliseconds>();
+  return now > run.startedAt + 1000 + job.asked.timeout.count() &&
+         (run.startedAt + 1000 >= leadsSince_ || now > leadsSince_ + takesOverWithin.count());
+}
+
 void ServiceRuns::reconcile() {
+  if (leadsSince_ == 0) leadsSince_ = base::unixTime<base::milliseconds>();
   for (const auto& [id, job] : jobs_.all()) {
     std::optional<Run> run = activeRunOf(job);
     if (!run) continue;
@@ -200,8 +212,7 @@ void ServiceRuns::reconcile() {
     } else if (outcome.hasEnded) {
       run = endedRun(*run, state::succeeded);
       run->exitCode = 0;
-    } else if (base::unixTime<base::milliseconds>() >
-               run->startedAt + 1000 + job.asked.timeout.count()) {
+    } else if (hasTimedOut(job, *run)) {
       run = endedRun(*run, state::timedOut,
                      "it did not finish within " + base::shortDuration(job.asked.timeout) +
                          (run->error.empty() ? "" : ": " + run->error));

@@ -26,6 +26,7 @@ class ServiceRuns {
 
  private:
   void reconcile();
+  bool hasTimedOut(const Job& job, const Run& run) const;
   bool mayFindTasks(const std::string& run);
   base::Task<> notePlaced(std::string service, std::string run, uint64_t slots);
   base::Task<> finish(std::string service, Run run);
@@ -39,6 +40,7 @@ class ServiceRuns {
   const LostNodes lost_;
   std::set<std::string> storing_;  // the IDs of the runs whose state is being stored
   std::map<std::string, base::Time> unknownSince_;  // by run, counted while all nodes report
+  int64_t leadsSince_ = 0;                          // milliseconds since 1970
   catalog::Controller controller_;
 };
 

@@ -471,3 +471,34 @@ def test_a_command_stays_active_through_an_outage_that_its_node_may_have(site):
     time.sleep(10)
     (other,) = (each for each in site.nodes if each not in (node, site.via))
     assert "sleep 777" not in other.direct.docker("top", other.direct.docker("ps", "--quiet"))
+
+
+@pytest.mark.parametrize("option", ["", ",readonly"])
+def test_a_job_service_waits_for_the_node_of_its_bind_mount(site, tmp_path, option):
+    site.broken = True
+    mount, home = f"--mount=type=bind,src={tmp_path},dst=/data", site.nodes[2]
+    create = (*SERVICE, "--label=com.docker.stack.namespace=shop")
+    site.docker(*create, "--name=shop_app", mount, f"--constraint=node.hostname=={home.name}", "busybox", "sleep", "1d")
+    site.docker(*create, "--mode=replicated-job", "--name=shop_job", mount + option, *labels({"cron.schedule": "off"}),
+                "--env=NODE={{.Node.Hostname}}", "busybox", "sh", "-c", "echo $NODE")  # fmt: skip
+    assert site.drover("cron", "run", "shop_job") == home.name
+    site.kill(home)
+    site.await_down(home)
+    site.drover("cron", "run", "--detach", "shop_job")
+    eventually(lambda: "waiting for node" in history(site, "shop_job")[-1]["Error"], "the task waits")
+    home.start()
+    assert await_runs(site, "shop_job", "succeeded", 2)[-1]["Node"] == home.name
+
+
+def test_a_task_that_ended_while_all_droverds_were_down_has_not_timed_out(site, tmp_path):
+    site.docker(*SERVICE, "--mode=replicated-job", "--name=short", f"--mount=type=bind,src={tmp_path},dst=/out",
+                *labels({"cron.schedule": "off", "cron.timeout": "15s"}),
+                "busybox", "sh", "-c", "touch /out/started; sleep 6")  # fmt: skip
+    site.drover("cron", "run", "--detach", "short")
+    eventually((tmp_path / "started").exists, "the run has started")
+    time.sleep(2)
+    site.kill(*site.nodes)
+    time.sleep(15)
+    for node in site.nodes:
+        node.start()
+    await_runs(site, "short", "succeeded")

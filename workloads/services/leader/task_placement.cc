@@ -63,6 +63,9 @@ TaskPlacement::Choice TaskPlacement::choose(const Service& service, const Task& 
   if (previous && !volumes.hasPerNode && !volumes.hasBinds && lackedAddress(*previous))
     previous = nullptr;
   const std::string home = previous ? previous->node : homes_.bindHomeOf(service, task, volumes);
+  if (choice.node.empty() && task.node.empty() && service.asked.isScheduled && volumes.hasBinds)
+    choice.why = whyRunWaits(service, task, policy, volumes.boundData.empty() ? "" : home);
+  if (!choice.why.empty()) return choice;
   if (choice.node.empty() && !home.empty() && task.node.empty())
     choice = choosePrevious(service, task, policy, home, previous && isLive(*previous));
   if (!choice.why.empty()) return choice;
@@ -84,6 +87,20 @@ TaskPlacement::Choice TaskPlacement::choose(const Service& service, const Task& 
   std::erase_if(assigned_, [this](const auto& each) { return !tasks_.find(each.second); });
   for (const std::string& each : volumes.single) assigned_[each] = task.id;
   return choice;
+}
+
+// A scheduled job has no running task that would keep it on its node. On another node it would
+// succeed with the wrong directory, and stay there.
+std::string TaskPlacement::whyRunWaits(const Service& service, const Task& task,
+                                       const labels::Policy& policy, std::string node) {
+  for (const Service* other : servicesSharingDirectory(service, directory_)) {
+    if (node.empty()) node = nodeOfService(*other, tasks_, homes_);
+  }
+  if (node.empty()) return {};
+  const scheduler::Placement placement = placeOn(service, task, policy, node);
+  const scheduler::Rejection* rejection = rejectionOf(node, placement);
+  if (!rejection || rejection->filter != "health") return {};
+  return "waiting for node " + rejection->name + ", which has the job's bind mount and is down";
 }
 
 // Returns neither a node nor a reason if the task has to move.
