@@ -18,6 +18,7 @@ namespace replication {
 namespace {
 
 constexpr uint64_t indexVersion = 1;
+constexpr uint64_t linkedOutside = 2;  // in place of the 1 of a suspect inode
 constexpr size_t indexPartSize = 256 * 1024;
 constexpr int indexCompression = -100;  // hashes do not compress, so only the checksum matters
 
@@ -64,7 +65,7 @@ class IndexWriter {
 
   void inode(const Inode& each) {
     digests<3>({each.attributes, withSources_ ? each.source : 0, withSources_ ? each.stamp : 0});
-    number(each.isSuspect || !withSources_);
+    number(withSources_ ? each.isSuspect : each.isLinkedOutside ? linkedOutside : 1);
     number(each.size);
     number(each.blocks.size());
     for (const Block& block : each.blocks) {
@@ -135,7 +136,9 @@ class IndexReader {
     each->attributes = attributes;
     each->source = source;
     each->stamp = stamp;
-    each->isSuspect = number() != 0;
+    const uint64_t doubt = number();
+    each->isSuspect = doubt != 0;
+    each->isLinkedOutside = doubt == linkedOutside;
     each->size = number();
     for (uint64_t left = number(); left > 0; left--) {
       const Block block{number(), digests<2>()};

@@ -36,6 +36,8 @@ struct Inode {
   uint64_t stamp = 0;   // a digest of these, its size, its mtime and its ctime
   // It can have changed without a change of its stamp, so the next pass reads it again.
   bool isSuspect = true;
+  // It has a name outside of the tree, or an excluded one, so it must not be changed in place.
+  bool isLinkedOutside = false;
 };
 
 struct Entry {

@@ -18,7 +18,9 @@ void answerGreeting(const Channel& channel, Replica& replica) {
   replica.applyCommitted(true);
   index.token = replica.state().committed.token;
   BatchWriter unused([](std::string_view) {});
-  Scan(index, unused, {.isCapture = true, .excluded = replica.excluded}).run(replica.tree());
+  Scan scan(index, unused, {.isCapture = true, .excluded = replica.excluded});
+  scan.run(replica.tree());
+  scan.markOutsideLinks();
   writeIndex(channel.out, index, false);
 }
 

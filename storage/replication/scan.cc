@@ -40,6 +40,12 @@ bool wasReplaced() {
          errno == EWOULDBLOCK || errno == ESTALE;
 }
 
+bool differs(const FileDiff::Source& file, Inode inode, uint64_t seed) {
+  BatchWriter unused([](std::string_view) {});
+  FileDiff(unused, seed).update(file, inode, false);
+  return unused.count() > 0;
+}
+
 }  // namespace
 
 int64_t twoSecondsAgo() {
@@ -56,6 +62,10 @@ ScanResult Scan::run(int root) {
               disk.f_type != OVERLAYFS_SUPER_MAGIC;
   scanDirectory(root, index_.root, 0);
   return result_;
+}
+
+void Scan::markOutsideLinks() {
+  for (const auto& [source, first] : links_) first.inode->isLinkedOutside = first.unseenNames > 0;
 }
 
 void Scan::finish() {
@@ -145,6 +155,7 @@ bool Scan::scanEntry(int directory, Entry& entry, size_t depth) {
 bool Scan::scanFile(int directory, Entry& entry, const struct stat& status) {
   const uint64_t source = sourceOf(status);
   if (const auto first = links_.find(source); first != links_.end()) {
+    first->second.unseenNames--;
     if (entry.inode == first->second.inode) return false;
     out_.add({Operation::Kind::hardLink, path_, 0, 0, first->second.path});
     entry = {entry.name, Entry::Type::file, first->second.inode};
@@ -154,7 +165,8 @@ bool Scan::scanFile(int directory, Entry& entry, const struct stat& status) {
   const bool isNew =
       !isCurrent(entry, Entry::Type::file, status) && readFile(directory, entry, source);
   if (status.st_nlink > 1 && result_.skipped == skippedBefore)
-    links_.emplace(source, FirstLink{path_, entry.inode});
+    links_.emplace(source,
+                   FirstLink{path_, entry.inode, static_cast<int64_t>(status.st_nlink) - 1});
   return isNew;
 }
 
@@ -172,17 +184,18 @@ bool Scan::readFile(int directory, Entry& entry, uint64_t source) {
                                      SYNC_FILE_RANGE_WAIT_BEFORE | SYNC_FILE_RANGE_WRITE |
                                          SYNC_FILE_RANGE_WAIT_AFTER) == 0;
 
+  const auto size = static_cast<uint64_t>(status.st_size);
+  const std::string attributes = readAttributes(fd.get(), status);
+  const FileDiff::Source file{fd.get(), size, path_, attributes};
   // An inode with other names on the replica is updated in place only for the same source file.
   const bool isNew =
       entry.type != Entry::Type::file ||
-      (entry.inode.use_count() > 1 && entry.inode->source != 0 && entry.inode->source != source);
-  const auto size = static_cast<uint64_t>(status.st_size);
+      (entry.inode.use_count() > 1 && entry.inode->source != 0 && entry.inode->source != source) ||
+      (entry.inode->isLinkedOutside && differs(file, *entry.inode, index_.seed));
   if (isNew) {
     out_.add({Operation::Kind::createFile, path_, size});
     entry = {entry.name, Entry::Type::file, std::make_shared<Inode>()};
   }
-  const std::string attributes = readAttributes(fd.get(), status);
-  const FileDiff::Source file{fd.get(), size, path_, attributes};
   if (!clone(fd.get(), file, entry.inode))
     result_.readBytes += diff_.update(file, *entry.inode, isNew);
   remember(*entry.inode, status, !isFlushed || nanosecondsOf(status.st_ctim) >= recentSince);

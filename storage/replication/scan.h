@@ -59,6 +59,8 @@ class Scan {
   ScanResult run(int root);
   // Reads the clones, and flushes the output. The writers may run again before this.
   void finish();
+  // Sets Inode::isLinkedOutside, after a run that has described a replica.
+  void markOutsideLinks();
 
  private:
   struct Clone {
@@ -70,6 +72,7 @@ class Scan {
   struct FirstLink {
     std::string path;
     std::shared_ptr<Inode> inode;
+    int64_t unseenNames = 0;
   };
 
   void scanDirectory(int fd, Entry& entry, size_t depth);

@@ -426,3 +426,19 @@ def test_a_group_is_restored_through_a_container_that_uses_the_network_of_anothe
     client.snapshot()
     assert vpn.name in client.do("restore", "--force")
     assert client.sh("readlink /proc/self/ns/net") == vpn.sh("readlink /proc/self/ns/net")
+
+
+def test_a_restore_does_not_write_through_a_hard_link_that_leads_outside(site, folder):
+    for name in ("changed", "same", "private"):
+        (folder / name).write_text("old")
+    (folder / "twin").hardlink_to(folder / "changed")
+    app = Bound(site, folder)
+    app.snapshot()
+    for name in ("changed", "same", "private"):
+        (folder.parent / name).hardlink_to(folder / name)
+    (folder / "changed").write_text("new")
+    (folder / "private").chmod(0o600)
+    app.do("restore", "--force")
+    assert (folder / "changed").read_text() == "old" and (folder / "twin").samefile(folder / "changed")
+    assert (folder.parent / "changed").read_text() == "new" and (folder.parent / "private").stat().st_mode & 0o77 == 0
+    assert (folder.parent / "same").samefile(folder / "same")
