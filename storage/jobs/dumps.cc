@@ -145,6 +145,7 @@ base::Task<> Dumps::followProtection(Volume volume, User source) {
 }
 
 base::Task<> Dumps::save(Volume volume, Snapshot snapshot, Progress progress) {
+  const base::KeyedLock::Guard running = co_await site_.locks.acquire(dumpLock, volume.name);
   const User source = dumpSourceOf(site_, volume);
   const labels::Dump dump = labels::dumpOf(source.labels);
   co_await followProtection(volume, source);

@@ -26,6 +26,8 @@ namespace storage {
 inline constexpr const char* backupLock = "backup";
 inline constexpr const char* snapshotLock = "snapshot";
 inline constexpr const char* captureLock = "capture";
+// By the name of a dump. A snapshot that stops its container takes it after all others.
+inline constexpr const char* dumpLock = "dump";
 
 struct Site {
   // What storage uses of the orchestrator and of the services.

@@ -1,6 +1,7 @@
 """Dumps of real database servers load into new ones, and a dump that is not whole is never a snapshot."""
 
 import shlex
+from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 
@@ -185,3 +186,13 @@ def test_a_load_replaces_a_database_with_all_of_its_characters(site):
     load, exported = load_of(site, dump)
     site.docker("exec", "-i", name, *load, input=exported)
     assert sql("SHOW TABLES FROM café; SELECT * FROM café.posts") == "posts\nhi 😀"
+
+
+def test_a_snapshot_that_stops_the_container_waits_for_its_dump(site):
+    policy = BY_HAND | {"snapshot.consistency": "stop"}
+    dump = dumped(site, "touch /begun; sleep 15; echo rows", policy, "--volume=rows:/data")
+    with ThreadPoolExecutor() as pool:
+        saved = pool.submit(dump.snapshot)
+        eventually(lambda: site.via.cli("exec", dump.container, "ls", "/begun").returncode == 0, "the dump runs")
+        Volume(site, "rows").snapshot()
+        assert [saved.result()] == dump.ids()
