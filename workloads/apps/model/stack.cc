@@ -212,6 +212,9 @@ const services::StackSnapshot& Stack::dataAfter(uint64_t number) const {
     throw base::ApiError(409, subject + " was replaced by a rollback, which takes no snapshot; " +
                                   "to get the data of an earlier revision, such as " +
                                   std::to_string(next->rollbackTo) + ", pass --to with its number");
+  if (!next && number < version())
+    throw base::ApiError(409, subject + " still runs, because the later deploys changed nothing; " +
+                                  "to go back further, pass --to with an earlier revision");
   if (!next || !next->snapshot)
     throw base::ApiError(409, "no snapshot was taken when " + subject +
                                   " was replaced; deploy with --snapshot from now on, or restore "
