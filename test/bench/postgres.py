@@ -1,4 +1,4 @@
-"""PostgreSQL on the first host of a lab, for test/bench/storage."""
+"""PostgreSQL on the first host of a lab, for test/bench/storage and test/bench/routine."""
 
 import re
 import subprocess
@@ -21,12 +21,12 @@ MIB_PER_SCALE = 15
 class Postgres:
     """A server with default settings, apart from JIT. Its container and its volume are both named `name`."""
 
-    def __init__(self, lab: Hosts, name: str) -> None:
+    def __init__(self, lab: Hosts, name: str, *options: str) -> None:
         self.name = name
         self.command = ["/usr/bin/docker", "-H", f"unix://{lab.socket(1)}"]
         standins.postgres(self, IMAGE)
-        self.docker("run", "-d", "--init", f"--name={name}", f"-v={name}:/data", f"--env=SERVER={SERVER}", IMAGE,
-                    "sh", "-c", 'chown postgres /data; exec su postgres -c "export PATH=$PATH; $SERVER"')
+        self.docker("run", "-d", "--init", f"--name={name}", f"-v={name}:/data", f"--env=SERVER={SERVER}", *options,
+                    IMAGE, "sh", "-c", 'chown postgres /data; exec su postgres -c "export PATH=$PATH; $SERVER"')
         ready = [*self.command, "exec", name, "psql", *CLIENT, "-c", "SELECT"]
         for _ in range(120):
             if subprocess.run(ready, capture_output=True).returncode == 0:
