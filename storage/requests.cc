@@ -169,6 +169,11 @@ base::Task<> Requests::admit(std::string name) {
   }
 }
 
+void Requests::admitChange(const std::string& name) const {
+  if (const Volume* volume = site_.volumes.findNamedOrRemoved(name))
+    requireGrantedDirectory(site_, *volume, true);
+}
+
 // The containers of a volume follow it, and their other volumes follow them.
 base::Task<> Requests::admitCargo(std::string name) {
   Volume first;
@@ -232,6 +237,7 @@ base::Task<api::Job> Requests::startAtHome(const char* operation,
 
 base::Task<api::VolumeStatus> Requests::update(const catalog::ApiRequest& request,
                                                const api::VolumeUpdate& body) {
+  if (!request.principal.isAdmin()) admitChange(request.object);
   requireGroupRights(request, body.add, site_.volumes.named(nameOf(request.object)));
   const std::string status = co_await callHome("update", request, base::encodeRequest(body));
   co_return base::decodeJson<api::VolumeStatus>(base::parseJson(status));
@@ -260,6 +266,7 @@ base::Task<> Requests::remove(const catalog::ApiRequest& request) {
   if (volume.kind == Volume::Kind::volume)
     throw base::ApiError(
         400, volume.name + " is a volume; remove it and its data with \"docker volume rm\"");
+  if (!request.principal.isAdmin()) admitChange(request.object);
   co_await beforeRemove(volume.name);
 }
 

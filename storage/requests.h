@@ -26,6 +26,8 @@ class Requests {
 
   // For a non-admin. Throws if the volume is protected, or another one of its group.
   base::Task<> admit(std::string name);
+  // Throws base::ApiError unless members may write to it, if it is a directory.
+  void admitChange(const std::string& name) const;
   base::Task<> forget(std::string name, std::string reference, bool withBackups);
   // Returns a function that writes the archive.
   using Export = std::function<base::Task<>(Exec::Sink sink)>;

@@ -21,7 +21,10 @@ std::pair<std::string, std::string> snapshotNamed(const Exchange& exchange,
 
 base::Task<> SnapshotCalls::forget(Exchange& exchange, RouteMatch match) {
   const std::pair<std::string, std::string> names = snapshotNamed(exchange, match);
-  if (!exchange.principal.isAdmin()) co_await storage_.admit(names.first);
+  if (!exchange.principal.isAdmin()) {
+    co_await storage_.admit(names.first);
+    storage_.admitChange(names.first);
+  }
   co_await storage_.forget(names.first, names.second,
                            docker::parseQuery(match.query).flag("backups"));
   co_await sendBare(exchange, 204);

@@ -19,6 +19,7 @@ allowlist::Verdict judgeDirectory(const Volume& volume, const allowlist::Rules& 
       verdict.refusal =
           allowlist::refusalText(rules, (writes ? "write to " : "read ") + path, exception);
   }
+  if (!verdict.isAllowed()) verdict.refusedFields = {"a path of its host"};
   return verdict;
 }
 

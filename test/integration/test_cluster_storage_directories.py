@@ -217,6 +217,12 @@ def test_a_member_reaches_only_the_paths_of_an_exception(site, folder):
     assert run("add", f"{node.name}:{folder}")[0] == run("snapshot", f"{node.name}:{folder}")[0] == 0
     assert "may not write to" in run("restore", "--force", f"{node.name}:{folder}")[1]
     assert "only an admin" in run("restore", f"{node.name}:{folder}", "--to-path", f"{folder}2")[1]
+    for change in (("rm", "--force"), ("update", "--label-add=snapshot.schedule=off")):
+        assert "may not write to" in run(*change, f"{node.name}:{folder}")[1]
+    assert "may not write to" in run("forget", "--force", f"{node.name}:{folder}@latest")[1]
+    copy = member.cli("volume", "create", f"--label=io.drover.restore.from={hidden.name}", "copy")
+    assert copy.returncode == 1 and b"Error response from daemon" in copy.stderr
+    assert all(each.process.poll() is None for each in site.nodes)
 
 
 def test_a_drill_and_a_cluster_restore_bring_a_directory_back(site, lab, folder, tmp_path):
