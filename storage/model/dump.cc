@@ -48,7 +48,8 @@ sed -e '1,/^.connect /s/^DROP DATABASE IF EXISTS \(.*\);/UPDATE pg_database SET 
   -e '1,/^.connect /s/^.connect /\\set ON_ERROR_STOP on &/' | psql --no-password --quiet postgres)sh"};
 
 // The system databases are left out, because they do not load into another version. A client
-// that is configured for utf8 would turn characters of four bytes into question marks.
+// that is configured for utf8 would turn characters of four bytes into question marks. With a
+// binary log, a server refuses most stored functions unless it trusts their creators.
 constexpr Preset mysqlPreset{
     R"sh(
 client=$(command -v mariadb || echo mysql) dumper=$(command -v mariadb-dump || echo mysqldump)
@@ -74,9 +75,15 @@ exec "$dumper" $login --user="$user" $gtid --single-transaction --routines --eve
   --add-drop-database --hex-blob --no-tablespaces --max-allowed-packet=1G --databases -- "$@"
 )sh",
     R"sh(exec "$admin" --host=127.0.0.1 --user="$user" ping)sh",
-    R"sh(exec "$client" $login --user="$user" --binary-mode --max-allowed-packet=1G)sh"};
+    R"sh(
+sql() { "$client" $login --user="$user" --batch --skip-column-names -e "$1" </dev/null; }
+if [ "$user" = root ] && [ "$(sql "SELECT @@log_bin > @@log_bin_trust_function_creators")" = 1 ]; then
+  sql 'SET GLOBAL log_bin_trust_function_creators=1' && trap 'sql "SET GLOBAL log_bin_trust_function_creators=0"' EXIT
+fi
+"$client" $login --user="$user" --binary-mode --max-allowed-packet=1G)sh"};
 
-// The server of the image's setup listens only on 127.0.0.1.
+// The server of the image's setup listens only on 127.0.0.1. Loading the accounts would replace the
+// one that is logged in, and so end the load before the indexes.
 constexpr Preset mongodbPreset{
     R"sh(
 user=$(value MONGO_INITDB_ROOT_USERNAME)
@@ -89,7 +96,7 @@ END
 )sh",
     "tool mongodump --archive",
     "tool mongodump --host=127.0.0.2 --db=admin --collection=system.version --archive",
-    "tool mongorestore --archive --drop --stopOnError"};
+    "tool mongorestore --archive --drop --stopOnError --nsExclude=admin.system.\\*"};
 
 const Preset* presetNamed(const std::string& name) {
   if (name.empty()) return nullptr;

@@ -3,6 +3,7 @@
 The images themselves cannot be pulled here, so the scripts stand in for their entry points."""
 
 import json
+import struct
 from dataclasses import dataclass
 from typing import Callable
 
@@ -34,7 +35,38 @@ _MYSQL = (
 [ -e /data/mysql ] || mysqld --initialize-insecure --user=root --datadir=/data
 exec mysqld --user=root --datadir=/data --init-file=/tmp/setup.sql --mysqlx=OFF --performance-schema=OFF"""
 )
-_MONGODB = "mkdir -p /data; exec mongod --dbpath /data --bind_ip_all --wiredTigerCacheSizeGB 0.25"
+
+
+def _bson(document: dict | list) -> bytes:
+    body = b""
+    for key, value in document.items() if isinstance(document, dict) else enumerate(document):
+        if isinstance(value, int):
+            kind, data = 0x10, struct.pack("<i", value)
+        elif isinstance(value, str):
+            kind, data = 0x02, struct.pack("<i", len(value) + 1) + value.encode() + b"\0"
+        else:
+            kind, data = 0x03 if isinstance(value, dict) else 0x04, _bson(value)
+        body += bytes([kind]) + f"{key}\0".encode() + data
+    return struct.pack("<i", len(body) + 5) + body + b"\0"
+
+
+def _mongo_commands(*commands: dict) -> str:
+    """Returns them as OP_MSG messages for printf, because conda-forge's packages have no shell for MongoDB."""
+    documents = [_bson(each) for each in commands]
+    messages = b"".join(struct.pack("<iiiiIB", len(each) + 21, 1, 0, 2013, 0, 0) + each for each in documents)
+    return "".join(f"\\{byte:03o}" for byte in messages)
+
+
+_MONGO_SETUP = _mongo_commands(
+    {"createIndexes": "items", "indexes": [{"key": {"name": 1}, "name": "name", "unique": 1}], "$db": "shop"},
+    {"createUser": "root", "pwd": PASSWORD, "roles": ["root"], "$db": "admin"},
+)
+_MONGO_LOGIN = '--quiet -u root -p "$MONGO_INITDB_ROOT_PASSWORD" --authenticationDatabase=admin --db=shop -c items'
+_MONGODB = f"""mkdir -p /data; server='mongod --dbpath /data --wiredTigerCacheSizeGB 0.25'
+$server --bind_ip 127.0.0.1 &
+until mongoexport {_MONGO_LOGIN}; do (printf '{_MONGO_SETUP}'; sleep 2) | nc 127.0.0.1 27017 >/dev/null; done
+kill $!; wait
+exec $server --bind_ip_all --auth"""
 
 
 @dataclass(frozen=True)
@@ -73,14 +105,16 @@ _PSQL = 'PGPASSWORD=$(cat /tmp/password) psql -U "$POSTGRES_USER" -qAt -v ON_ERR
 _MARIADB_CLIENT = 'MYSQL_PWD=$MARIADB_ROOT_PASSWORD mariadb -u root "my shop"'
 _MYSQL_CLIENT = 'MYSQL_PWD=$MYSQL_ROOT_PASSWORD mysql -u root "my shop"'
 _MYSQL_FILL = """ -e "CREATE TABLE items (id INT PRIMARY KEY, name TEXT, photo BLOB);
-INSERT INTO items VALUES (1, 'tea', x'00ff0a27'), (2, 'it''s', NULL); CREATE VIEW names AS SELECT name FROM items" """
-_MYSQL_ROWS = " -Ne 'SELECT id, name, HEX(photo) FROM items; SELECT * FROM names'"
+INSERT INTO items VALUES (1, 'tea', x'00ff0a27'), (2, 'it''s', NULL); CREATE VIEW names AS SELECT name FROM items;
+SET GLOBAL log_bin_trust_function_creators=1;
+CREATE FUNCTION total() RETURNS INT RETURN (SELECT COUNT(*) FROM items)" """
+_MYSQL_ROWS = " -Ne 'SELECT id, name, HEX(photo) FROM items; SELECT *, total() FROM names'"
 _DOCUMENTS = "\n".join(json.dumps({"_id": number, "name": name}) for number, name in enumerate(("tea", "café")))
 _READY = {
     "postgres": f"{_PSQL} postgres -c SELECT",
     "mariadb": f"{_MARIADB_CLIENT} -e 'SELECT 1'",
     "mysql": f"{_MYSQL_CLIENT} -e 'SELECT 1'",
-    "mongodb": "timeout 3 mongoexport --quiet --db=shop --collection=items",
+    "mongodb": f"timeout 5 mongoexport --host=127.0.0.2 {_MONGO_LOGIN}",
 }
 
 POSTGRES = Server(
@@ -94,6 +128,7 @@ MARIADB = Server("mariadb", standins.mariadb, _MARIADB, {"MARIADB_ROOT_PASSWORD"
                  _MARIADB_CLIENT + _MYSQL_FILL, _MARIADB_CLIENT + _MYSQL_ROWS)  # fmt: skip
 MYSQL = Server("mysql", standins.mysql, _MYSQL, {"MYSQL_ROOT_PASSWORD": PASSWORD},
                _MYSQL_CLIENT + _MYSQL_FILL, _MYSQL_CLIENT + _MYSQL_ROWS)  # fmt: skip
-MONGODB = Server("mongodb", standins.mongodb, _MONGODB, {},
-                 f"echo '{_DOCUMENTS}' | mongoimport --quiet --db=shop --collection=items",
-                 "mongoexport --quiet --db=shop --collection=items")  # fmt: skip
+MONGODB = Server("mongodb", standins.mongodb, _MONGODB, {"MONGO_INITDB_ROOT_USERNAME": "root",
+                                                         "MONGO_INITDB_ROOT_PASSWORD": PASSWORD},
+                 f"echo '{_DOCUMENTS}' | mongoimport {_MONGO_LOGIN}",
+                 f"mongoexport {_MONGO_LOGIN}")  # fmt: skip
