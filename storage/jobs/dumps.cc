@@ -19,6 +19,20 @@ std::string_view healthOf(const Site& site, const User& user) {
   return entry ? std::string_view(entry->second.health) : std::string_view();
 }
 
+base::Task<> requireReady(Site& site, Volume dump) {
+  const User source = dumpSourceOf(site, dump);
+  std::vector<std::string> command = readinessCommand(labels::dumpOf(source.labels));
+  if (healthOf(site, source) == "starting") throw std::runtime_error("it is starting");
+  if (command.empty()) co_return;
+  Worker container{site.context.nodeClient, source.node, source.id};
+  const std::unique_ptr<Exec> probe =
+      co_await Exec::start(std::move(container), std::move(command));
+  probe->ignoreOutput();
+  probe->failAfter(std::chrono::seconds(databaseStartSeconds), "it does not respond");
+  const uint64_t status = co_await probe->exitStatus();
+  if (status != 0) throw std::runtime_error("it accepts no clients");
+}
+
 // Relays one dump from its command to restic.
 class DumpRelay {
  public:
@@ -112,6 +126,20 @@ bool isDatabaseStarting(const Site& site, const Volume& dump) {
                         : health == "starting" && age < healthStartSeconds;
 }
 
+base::Task<> holdDumps(Site& site, std::vector<Volume> volumes, base::KeyedLock::Guard& held) {
+  std::erase_if(volumes, [](const Volume& each) {
+    return each.policy.consistency != labels::Consistency::stop;
+  });
+  if (volumes.empty()) co_return;
+  const std::vector<User> writers = co_await writersOf(site, std::move(volumes));
+  std::vector<std::string> dumps;
+  for (const User& each : writers) {
+    if (each.labels.contains(labels::dumpLabel))
+      dumps.push_back(dumpNameOf(each.labels, each.name));
+  }
+  held = co_await site.locks.acquire(dumpLock, std::move(dumps));
+}
+
 // The dumps outlive their container, and a member could create another one with its name.
 base::Task<> requireSameProtection(Site& site, Volume dump, std::string container) {
   if (!isProtectedDump(dump)) co_return;
@@ -144,8 +172,20 @@ base::Task<> Dumps::followProtection(Volume volume, User source) {
   if (change(volume)) co_await site_.volumes.update(volume.id, change);
 }
 
+// A database that does not come back is reported by the dump.
+base::Task<> Dumps::awaitDatabase(Volume volume) {
+  const base::Time until = site_.context.loop.now() + std::chrono::seconds(databaseStartSeconds);
+  while (site_.context.loop.now() < until) {
+    co_await base::sleepFor(site_.context.loop, std::chrono::seconds(1));
+    const std::string error = co_await errorOf(requireReady(site_, volume));
+    if (error.empty()) co_return;
+  }
+}
+
 base::Task<> Dumps::save(Volume volume, Snapshot snapshot, Progress progress) {
+  const bool wasStopped = site_.locks.isHeld(dumpLock, volume.name);
   const base::KeyedLock::Guard running = co_await site_.locks.acquire(dumpLock, volume.name);
+  if (wasStopped) co_await awaitDatabase(volume);
   const User source = dumpSourceOf(site_, volume);
   const labels::Dump dump = labels::dumpOf(source.labels);
   co_await followProtection(volume, source);

@@ -18,6 +18,9 @@ std::vector<User> dumpSourcesOn(const Site& site, const cluster::NodeId& node,
 User dumpSourceOf(const Site& site, const Volume& dump);
 // Whether its container has only just started, so that a scheduled dump should wait.
 bool isDatabaseStarting(const Site& site, const Volume& dump);
+// Waits for the dumps of the containers that a snapshot of these volumes stops, and holds back
+// further ones.
+base::Task<> holdDumps(Site& site, std::vector<Volume> volumes, base::KeyedLock::Guard& held);
 // Throws base::ApiError if a container that members may use would continue a protected series.
 base::Task<> requireSameProtection(Site& site, Volume dump, std::string container);
 
@@ -31,6 +34,7 @@ class Dumps {
   base::Task<std::string> lastErrorOutput(Volume volume);
 
  private:
+  base::Task<> awaitDatabase(Volume volume);
   base::Task<> followProtection(Volume volume, User source);
   base::Task<std::string> errorOutputHere(std::string request);
 

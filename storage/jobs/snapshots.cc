@@ -151,9 +151,11 @@ base::Task<std::string> Snapshots::take(std::vector<Volume> volumes, Snapshot ki
   co_return kind.id;
 }
 
+// No part runs a hook or stops a container while another one waits here for a dump.
 base::Task<> Snapshots::lock(std::vector<std::string> ids, base::KeyedLock::Guard& repositories,
-                             base::KeyedLock::Guard& files) {
+                             base::KeyedLock::Guard& dumps, base::KeyedLock::Guard& files) {
   repositories = co_await site_.locks.acquire(snapshotLock, ids);
+  co_await holdDumps(site_, groupsOf(ids), dumps);
   files = co_await site_.locks.acquire(captureLock, idsOf(groupsOf(ids)));
 }
 
@@ -164,8 +166,8 @@ base::Task<> Snapshots::takePart(Progress progress, Party& party, std::string re
                readSnapshot(base::child(json, "Snapshot")),
                std::move(progress)};
   part.snapshot.with = base::texts(json, "Group");
-  base::KeyedLock::Guard repositories, files;
-  co_await party.inTurn(lock(part.ids, repositories, files));
+  base::KeyedLock::Guard repositories, dumps, files;
+  co_await party.inTurn(lock(part.ids, repositories, dumps, files));
   part.group = capturableGroups(part.ids);
   if (part.group.front().isDump()) {
     part.snapshot.timeMs = base::unixTime<milliseconds>();
@@ -176,6 +178,7 @@ base::Task<> Snapshots::takePart(Progress progress, Party& party, std::string re
   }
   // Syncs go on while restic reads the replicas, which apply them afterwards.
   files.release();
+  dumps.release();
   co_await finish(part);
   // The node that schedules the group's snapshots must know of this one.
   if (!party.isAlone()) co_await errorOf(site_.context.store.awaitRecordPropagation());
@@ -286,11 +289,12 @@ base::Task<> Snapshots::finish(Capture& capture) {
 base::Task<std::string> Snapshots::verify(std::string id, std::string dataSubset,
                                           Progress progress) {
   const std::vector<std::string> ids{id};
-  base::KeyedLock::Guard repositories, files;
-  co_await lock(ids, repositories, files);
+  base::KeyedLock::Guard repositories, dumps, files;
+  co_await lock(ids, repositories, dumps, files);
   SyncRound round(site_, progress);
   co_await syncLocked(round, capturableGroups(ids), true);
   files.release();
+  dumps.release();
   if (!round.errors.empty()) throw std::runtime_error(round.errors.begin()->second);
   std::string result = "The replicas and the snapshots are intact.";
   for (const SyncRound::Lane& lane : round.lanes) {

@@ -6,7 +6,6 @@
 #include "base/duration.h"
 #include "base/scope_guard.h"
 #include "storage/jobs/followers.h"
-#include "storage/model/dump.h"
 #include "storage/worker/markers.h"
 
 namespace storage {
@@ -135,13 +134,6 @@ base::Task<> Writers::whileStopped(Hold hold, Party& party) {
   std::erase_if(volumes, [](const Volume& each) {
     return each.policy.consistency != labels::Consistency::stop;
   });
-  const std::vector<User> current = co_await writersOf(site_, volumes);
-  std::vector<std::string> dumps;
-  for (const User& each : current) {
-    if (each.labels.contains(labels::dumpLabel))
-      dumps.push_back(dumpNameOf(each.labels, each.name));
-  }
-  const base::KeyedLock::Guard noDump = co_await site_.locks.acquire(dumpLock, std::move(dumps));
   for (const Volume& each : volumes) stopping_.insert(each.name);
   const std::string marker = newMarker(site_.directory, stopMarkers);
   markers_.insert(marker);

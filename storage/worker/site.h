@@ -26,7 +26,7 @@ namespace storage {
 inline constexpr const char* backupLock = "backup";
 inline constexpr const char* snapshotLock = "snapshot";
 inline constexpr const char* captureLock = "capture";
-// By the name of a dump. A snapshot that stops its container takes it after all others.
+// By the name of a dump. A snapshot that stops its container takes it before captureLock.
 inline constexpr const char* dumpLock = "dump";
 
 struct Site {

@@ -1,6 +1,7 @@
 """Dumps of real database servers load into new ones, and a dump that is not whole is never a snapshot."""
 
 import shlex
+import time
 from concurrent.futures import ThreadPoolExecutor
 
 import pytest
@@ -196,3 +197,23 @@ def test_a_snapshot_that_stops_the_container_waits_for_its_dump(site):
         eventually(lambda: site.via.cli("exec", dump.container, "ls", "/begun").returncode == 0, "the dump runs")
         Volume(site, "rows").snapshot()
         assert [saved.result()] == dump.ids()
+
+
+def test_no_container_of_a_group_stops_while_a_dump_runs_on_another_node(site):
+    policy = BY_HAND | {"snapshot.consistency": "stop", "snapshot.group": "shop"}
+    dump = dumped(site, "touch /begun; until [ -e /go ]; do sleep 0.1; done; echo rows",
+                  policy | {"node": site.nodes[1].name}, "--volume=rows:/data")  # fmt: skip
+    site.docker("run", "-d", "--init", "--name=app", "--volume=files:/data",
+                *labels(policy | {"node": site.nodes[2].name}), "busybox", "sleep", "1d")  # fmt: skip
+    files = Volume(site, "files")
+    for each in (files, Volume(site, "rows")):
+        each.awaits(bool, "the volume's object")
+    files.snapshot()
+    with ThreadPoolExecutor() as pool:
+        saved = pool.submit(dump.snapshot)
+        eventually(lambda: site.via.cli("exec", dump.container, "ls", "/begun").returncode == 0, "the dump runs")
+        taken = pool.submit(files.snapshot)
+        time.sleep(10)
+        state = site.docker("inspect", "--format={{.State.Status}}", "app")
+        site.docker("exec", dump.container, "touch", "/go")
+        assert state == "running" and saved.result() and taken.result()
