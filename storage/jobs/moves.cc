@@ -47,6 +47,12 @@ base::Task<std::vector<Follower>> fetchContainers(Site& site, Volume lead) {
   co_return containers;
 }
 
+void refuseRunningJobs(const Site& site, const Cargo& cargo) {
+  for (const std::string& id : cargo.tasks) {
+    if (const auto* entry = site.context.index.find(id).entry) refuseJobTask(site, *entry);
+  }
+}
+
 }  // namespace
 
 base::Task<> awaitArrival(Site& site, const Volume& lead) {
@@ -82,6 +88,7 @@ base::Task<> Moves::move(std::string name, std::string to, Progress progress,
   if (first.home.empty()) first.home = site_.peers.self();
   const Cargo planned = cargoOf(site_, first);
   if (!planned.obstacle.empty()) throw base::ApiError(409, planned.obstacle);
+  refuseRunningJobs(site_, planned);
   if (to.empty()) to = chooseNode(first, planned);
   site_.peers.reachable(to);
   if (std::string why = returning ? "" : whyCargoDoesNotFit(site_, planned, to); !why.empty())
@@ -120,6 +127,7 @@ base::Task<> Moves::move(std::string name, std::string to, Progress progress,
   const Cargo cargo = cargoOf(site_, volumes.front());
   if (!cargo.obstacle.empty() || cargo.volumes != planned.volumes)
     throw base::ApiError(409, "the volume's containers have changed during the move");
+  refuseRunningJobs(site_, cargo);
   Handover handover{.cause = returning ? Handover::Cause::moveBack : Handover::Cause::move,
                     .from = site_.peers.self(),
                     .to = to,

@@ -262,8 +262,17 @@ void refuseTaskAbove(const User& user, const std::vector<Volume>& volumes) {
   }
 }
 
+void refuseJobTask(const Site& site, const catalog::ContainerIndex::Entry& user) {
+  const std::string* id = catalog::findLabel(user.second.labels, "com.docker.swarm.service.id");
+  const services::Service* service = id ? site.services.directory.service(*id).object : nullptr;
+  if (user.second.running && service && services::isJob(service->asked.mode))
+    throw base::ApiError(409, "job " + service->asked.name +
+                                  " is running and uses the data; try again when it has ended");
+}
+
 void refuseUnboundTask(const Site& site, const catalog::ContainerIndex::Entry& user,
                        const Volume& volume) {
+  refuseJobTask(site, user);
   const std::optional<services::Task> task = services::taskOf(user.first, user.second, {});
   if (!task || !user.second.running) return;
   const services::Service* service = site.services.directory.service(task->service).object;

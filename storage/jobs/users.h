@@ -60,6 +60,9 @@ base::Task<> requireRestartable(Site& site, std::vector<User> users);
 // Throws base::ApiError for a running task that can write to one of the volumes through a directory
 // above it, because a restore does not stop that.
 void refuseTaskAbove(const User& user, const std::vector<Volume>& volumes);
+// Throws base::ApiError for the running task of a job, which its service does not stop for a
+// volume.
+void refuseJobTask(const Site& site, const catalog::ContainerIndex::Entry& user);
 // Throws base::ApiError for a running task that mounts the volume but is not held back with it.
 void refuseUnboundTask(const Site& site, const catalog::ContainerIndex::Entry& user,
                        const Volume& volume);
