@@ -33,9 +33,13 @@ std::optional<Problem> problemOfSelection(const Policy& container,
                      ""};
     selected.insert(*mount);
   }
-  if (selection.isAll && !hasPolicy && !container.volumes.empty())
-    warnings.push_back(std::string(snapshotPathsLabel) + ": does not cover volume " +
-                       container.volumes.front() + "; add " + snapshotScheduleLabel);
+  for (const std::string& volume : container.volumes) {
+    if (selection.isAll && !hasPolicy)
+      warnings.push_back((std::string(snapshotPathsLabel) + ": does not cover volume ")
+                             .append(volume)
+                             .append("; add ")
+                             .append(snapshotScheduleLabel));
+  }
   for (const std::string& pattern : selection.excluded) {
     if (!pattern.starts_with('/')) continue;
     const auto mount = std::find_if(selected.rbegin(), selected.rend(), [&](const auto& each) {

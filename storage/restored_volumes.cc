@@ -261,7 +261,7 @@ base::Task<> RestoredVolumes::restoreDump(Volume old) {
   run_.job.warnings.push_back(
       "the dump " + old.name + " of " + base::timeText(chosen.timeMs / 1000) +
       " is not loaded automatically, and the database's own files may be older or missing; "
-      "\"docker drover volume snapshots " +
+      "\"docker drover volume snapshots --backups " +
       old.name +
       "\" prints the command that loads it, which must begin with \"docker drover volume export " +
       old.name + "@" + chosen.id + "\"");

@@ -36,6 +36,9 @@ base::Task<> RestoredWorkloads::restoreService(std::string id, std::string value
     const RestoredVolumes::Binds binds = volumes_.bindsOf(own.boundData, "", service->asked.name);
     volumes_.requireNotAwaited(binds.missing);
     if (!binds.missing.empty()) missing = binds.missing;
+    if (task.slot == 1 && binds.missing.empty() && !binds.isWhole)
+      run_.job.warnings.push_back(
+          run_.subject + " writes to a directory that had no backup, and starts without its files");
     if (binds.node.empty()) continue;
     const bool isPinned = co_await site_.services.volumeHomes.store(
         services::bindKeysOf(*service, task, own), binds.node);

@@ -72,7 +72,9 @@ void StackSnapshots::addVolume(const std::string& name, Data& data) const {
     data.homes[name] = managed->home;
     const auto hasOwnCopy = [&](const cluster::NodeId& node) {
       return node.text() != managed->home &&
-             catalog::volumeFactsOn(site_.context.records, node, name).isPerNode;
+             (catalog::volumeFactsOn(site_.context.records, node, name).isPerNode ||
+              (!managed->holders.contains(std::string(node.text())) &&
+               !recordedUsersOn(site_, node, name).empty()));
     };
     if (!managed->policy.isShared && std::ranges::any_of(holders, hasOwnCopy))
       data.leftOut.insert("volume " + name + " on other nodes than " +

@@ -8,6 +8,8 @@
 #include "base/url.h"
 #include "cluster/catalog/fan_out.h"
 #include "cluster/catalog/volume_record.h"
+#include "docker/mount_source.h"
+#include "labels/storage_labels.h"
 #include "labels/storage_policy.h"
 #include "workloads/services/spec/mount_options.h"
 #include "workloads/services/spec/spec_json.h"
@@ -83,6 +85,23 @@ std::vector<std::string> unprotectedDevices(const rapidjson::Value& container) {
   return warnings;
 }
 
+// A stack's relative bind mounts are volumes, which io.drover.snapshot.paths does not protect.
+void addSelectionWarnings(const rapidjson::Value& container, std::vector<std::string>& warnings) {
+  const std::map<std::string, std::string> given = base::textMap(container, "Labels");
+  if (!given.contains(labels::snapshotPathsLabel)) return;
+  labels::Policy policy;
+  policy.labels = {given.begin(), given.end()};
+  std::map<std::string, std::string> mounts;
+  each(container, "Mounts", [&](const rapidjson::Value& mount) {
+    const std::string source = docker::cleanSource(base::text(mount, "Source"));
+    const bool isVolume = base::text(mount, "Type") == "volume";
+    if (source.empty() || (!isVolume && !source.starts_with('/'))) return;
+    mounts[docker::cleanSource(base::text(mount, "Target"))] = source;
+    if (isVolume && !base::isTrue(mount, "ReadOnly")) policy.volumes.push_back(source);
+  });
+  labels::problemOfSelection(policy, mounts, warnings);  // A problem has rejected the spec already.
+}
+
 }  // namespace
 
 base::Task<std::vector<std::string>> volumeOptionWarnings(const ServiceSpec& spec,
@@ -90,6 +109,7 @@ base::Task<std::vector<std::string>> volumeOptionWarnings(const ServiceSpec& spe
                                                           catalog::NodeClient nodeClient) {
   const rapidjson::Value& container = part(part(spec.json, "TaskTemplate"), "ContainerSpec");
   std::vector<std::string> warnings = unprotectedDevices(container);
+  addSelectionWarnings(container, warnings);
   const std::map<std::string, RequestedVolume> volumes = requestedVolumes(container);
   for (const auto& volume : volumes) {
     const std::string object = base::encodeQueryValue(volume.first);
