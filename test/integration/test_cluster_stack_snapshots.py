@@ -137,6 +137,9 @@ def test_a_rollback_without_room_for_the_data_stops_nothing(site, shop, tmp_path
         assert "nothing was changed" in plugin.run(site.via, "stack", "rollback", "shop", "--with-data", "--force",
                                                    status=1)[1]  # fmt: skip
         assert schemas(site) == [["v1", "v2"]] * 2
+        site.drover("stack", "stop", "shop")
+        plugin.run(site.via, "stack", "rollback", "shop", "--with-data", "--force", status=1)
+        assert site.docker("service", "ls", "--format={{.Replicas}}").split() == ["0/0"] * 2
     finally:
         stacks.on_host(site.nodes[2], "busybox", "umount", "-l", tmp_path / "files")
 
@@ -163,3 +166,33 @@ def test_a_label_replaces_the_replica_count_that_a_snapshot_has_set(site):
     site.docker("rm", "--force", first)
     run("--label=io.drover.replica.count=2")
     notes.awaits(lambda status: status["Policy"] == {"io.drover.replica.count": "2"}, "the container's count")
+
+
+def test_a_rollback_whose_image_is_gone_stops_nothing(site, shop, tmp_path):
+    node = site.nodes[1]
+
+    def deploy(version):
+        node.direct.docker("tag", "busybox", f"app:{version}")
+        service = {"image": f"app:{version}", "init": True, "command": "sleep 1d", "volumes": ["data:/data"],
+                   "deploy": {"placement": {"constraints": [f"node.hostname == {node.name}"]}}}  # fmt: skip
+        file = {"services": {"app": service}, "volumes": {"data": {}}}
+        stacks.write(tmp_path / "wiki", {"compose.yml": json.dumps(file)})
+        stacks.deploy(site.via, "wiki", "-c", tmp_path / "wiki/compose.yml", "--snapshot")
+
+    deploy(1)
+    deploy(2)
+    task = site.docker("ps", "--quiet")
+    node.direct.docker("rmi", "--force", "app:1")
+    error = plugin.run(site.via, "stack", "rollback", "wiki", "--with-data", "--force", status=1)[1]
+    assert "nothing was changed" in error and "app:1" in error and site.docker("ps", "--quiet") == task
+    deploy(3)
+    site.drover("stack", "rollback", "wiki", "--with-data", "--force")
+    assert site.docker("ps", "--format={{.Image}}") == "app:2"
+
+
+def test_a_deploy_warns_that_a_selection_of_all_paths_does_not_cover_a_relative_one(site, shop, tmp_path):
+    service = {"image": "busybox", "init": True, "command": "sleep 1d", "volumes": ["./data:/data"],
+               "labels": {"io.drover.snapshot.paths": "all"}}  # fmt: skip
+    stacks.write(tmp_path / "wiki", {"compose.yml": json.dumps({"services": {"app": service}})})
+    output = stacks.deploy(site.via, "wiki", "-c", tmp_path / "wiki/compose.yml")
+    assert "does not cover volume wiki_dir-data" in "".join(output)

@@ -69,6 +69,9 @@ class Checks {
 };
 
 bool isInCluster(const catalog::Locator& locator, const std::string& image);
+// Brings the image to those of the nodes that are up and lack it. Throws base::ApiError.
+base::Task<> fetchOnNodes(Site site, std::set<std::string> nodeIds, std::string image,
+                          std::string auth);
 
 // Throws base::ApiError if the spec's routes would take a site down. Returns why it needs --force
 // if it would share a route with another stack, or an empty string.

@@ -3,6 +3,7 @@
 #include "workloads/apps/checks.h"
 
 #include "base/fault.h"
+#include "base/url.h"
 #include "docker/built_image.h"
 #include "docker/pseudo_image.h"
 #include "docker/registry_auth.h"
@@ -47,6 +48,22 @@ bool isInCluster(const catalog::Locator& locator, const std::string& image) {
   // A reference with a tag and a digest is recorded without its tag.
   const size_t digest = image.find('@');
   return locator.isTag(image.substr(0, digest)) || !locator.recordedImages(image).empty();
+}
+
+base::Task<> fetchOnNodes(Site site, std::set<std::string> nodeIds, std::string image,
+                          std::string auth) {
+  std::vector<cluster::Node> nodes;
+  for (const cluster::Node& node : site.context.nodes.nodes()) {
+    if (node.up && nodeIds.contains(std::string(node.id.text()))) nodes.push_back(node);
+  }
+  for (const cluster::Node& node : nodes) {
+    const catalog::Locator::Holders holders =
+        co_await site.context.locator.holders(catalog::Kind::image, base::encodeQueryValue(image));
+    if (std::ranges::count(holders.up, node.id, &cluster::Node::id) > 0) continue;
+    const base::Status fetched = co_await site.services.tasks.fetchImage(image, node, auth);
+    if (!fetched.ok())
+      throw base::ApiError(503, "node " + node.name + " cannot pull it: " + fetched.why());
+  }
 }
 
 bool Checks::runsOtherImage(const std::string& name, const std::string& imageId) const {

@@ -336,8 +336,8 @@ base::Task<api::Plan> Planner::rollBack(DeployRequest request, std::optional<uin
                       std::back_inserter(draft.plan.warnings));
     if (const Revision* newer = draft.stack.newerDataThan(*draft.revision.restores))
       draft.plan.warnings.push_back(
-          "this is not the newest snapshot; for the data as it was before revision " +
-          std::to_string(newer->number) + ", pass --to " + std::to_string(newer->number - 1));
+          "this is not the newest snapshot; for that one and its revision, pass --to " +
+          std::to_string(newer->number));
   }
   draft.content = stacks_.content(*earlier);
   draft.redaction = redactionFor(*earlier, draft.content.source,

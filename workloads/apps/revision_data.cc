@@ -1,5 +1,7 @@
 #include "workloads/apps/revision_data.h"
 
+#include "workloads/apps/checks.h"
+#include "workloads/apps/model/json_edit.h"
 #include "workloads/apps/model/stopping.h"
 
 namespace apps {
@@ -20,17 +22,17 @@ base::Task<std::string> RevisionData::prepare(Stack stack, std::function<bool()>
     }
   }
   if (!stack.current().needsRestore()) co_return std::string();
-  // A stack that is stopped has nothing to lose, and a former leader may have begun its restore.
-  const StackSpecs live = stacks_.live(stack.name).specs;
-  const auto isRunning = [](const auto& each) { return !isStopped(each.second); };
-  if (std::ranges::all_of(live.services, isRunning)) {
+  if (!stack.current().isRestoreBegun) {
     try {
+      co_await fetchImages(stack);
       co_await site_.data.rehearse(*stack.current().restores);
     } catch (const std::exception& error) {
-      co_return std::string("nothing was changed, because its data cannot be restored: ") +
+      co_return std::string("nothing was changed, because the rollback would fail: ") +
           error.what();
     }
     if (!isWanted()) co_return std::string();
+    std::function<void(Revision&)> begin = [](Revision& each) { each.isRestoreBegun = true; };
+    co_await edit(stack, std::move(begin));
   }
   base::Task<> work = restore(stack, isWanted);
   const base::Status restored = co_await base::statusOf(std::move(work));
@@ -61,6 +63,26 @@ base::Task<> RevisionData::takeSnapshot(const Stack& stack) {
   co_await edit(stack, std::move(store));
 }
 
+// A service with data starts where its last tasks were. Any other gets the image from there.
+base::Task<> RevisionData::fetchImages(const Stack& stack) {
+  const StackSpecs wanted = stacks_.content(stack.current()).specs;
+  for (const auto& each : wanted.services) {
+    const std::string image = plainText(JsonEdit(each.second)["TaskTemplate.ContainerSpec.Image"]);
+    std::set<std::string> nodes;
+    if (const services::Service* service = stacks_.service(each.first)) {
+      for (const auto& [id, task] : site_.services.directory.tasksOf(service->id)) {
+        if (isWanted(task) && !task.node.empty()) nodes.insert(task.node);
+      }
+    }
+    if (nodes.empty() && !isInCluster(site_.context.locator, image))
+      nodes.emplace(site_.context.nodes.self().text());
+    base::Task<> fetch = fetchOnNodes(site_, std::move(nodes), image, stack.authFor(image));
+    const base::Status fetched = co_await base::statusOf(std::move(fetch));
+    if (!fetched.ok())
+      throw base::ApiError(409, ("image " + image).append(": ").append(fetched.why()));
+  }
+}
+
 // The tasks of the newer revision must not start on the restored data, which they would migrate
 // again. The revision that follows starts the services.
 base::Task<> RevisionData::restore(const Stack& stack, const std::function<bool()>& isWanted) {
@@ -78,7 +100,8 @@ base::Task<> RevisionData::setStopped(std::string stack, bool isStopped) {
   const StackSpecs live = stacks_.live(stack).specs;
   for (const auto& each : live.services) {
     const services::Service& service = site_.services.edits.service(each.first);
-    if (isStopped && services::isJob(service.asked.mode) && !service.isCompleted) {
+    const bool mayRun = service.asked.isScheduled ? service.run.isActive : !service.isCompleted;
+    if (isStopped && services::isJob(service.asked.mode) && mayRun) {
       co_await site_.services.edits.removeService(each.first);
       continue;
     }

@@ -20,6 +20,7 @@ class RevisionData {
 
  private:
   base::Task<> takeSnapshot(const Stack& stack);
+  base::Task<> fetchImages(const Stack& stack);
   base::Task<> restore(const Stack& stack, const std::function<bool()>& isWanted);
   base::Task<> setStopped(std::string stack, bool isStopped);
   base::Task<> awaitNoTasks(std::string stack);

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "base/url.h"
 #include "cluster/catalog/repo_digest.h"
 #include "labels/update_labels.h"
 #include "workloads/apps/model/json_edit.h"
@@ -94,18 +93,7 @@ base::Task<> fetchForTasks(Site site, const Stacks& stacks, std::vector<std::str
       if (each.second.state == services::State::running) nodeIds.insert(each.second.node);
     }
   }
-  std::vector<cluster::Node> nodes;
-  for (const cluster::Node& node : site.context.nodes.nodes()) {
-    if (node.up && nodeIds.contains(std::string(node.id.text()))) nodes.push_back(node);
-  }
-  for (const cluster::Node& node : nodes) {
-    const catalog::Locator::Holders holders =
-        co_await site.context.locator.holders(catalog::Kind::image, base::encodeQueryValue(image));
-    if (std::ranges::count(holders.up, node.id, &cluster::Node::id) > 0) continue;
-    const base::Status fetched = co_await site.services.tasks.fetchImage(image, node, auth);
-    if (!fetched.ok())
-      throw base::ApiError(503, "node " + node.name + " cannot pull it: " + fetched.why());
-  }
+  co_await fetchOnNodes(site, std::move(nodeIds), std::move(image), std::move(auth));
 }
 
 }  // namespace

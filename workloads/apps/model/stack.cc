@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <functional>
 #include <utility>
 
 #include "base/api_error.h"
@@ -60,6 +61,7 @@ void writeRevision(base::JsonWriter& json, const Revision& revision) {
   if (revision.takesSnapshots) json.member("TakesSnapshots", true);
   writeSnapshot(json, "Snapshot", revision.snapshot);
   writeSnapshot(json, "Restores", revision.restores);
+  if (revision.isRestoreBegun) json.member("RestoreBegun", true);
   if (revision.isDataRestored) json.member("DataRestored", true);
   json.object("Replicas");
   for (const auto& [service, count] : revision.replicas) json.member(service, count);
@@ -94,6 +96,7 @@ Revision readRevision(const Json& json) {
   revision.takesSnapshots = base::isTrue(json, "TakesSnapshots");
   revision.snapshot = readSnapshot(json, "Snapshot");
   revision.restores = readSnapshot(json, "Restores");
+  revision.isRestoreBegun = base::isTrue(json, "RestoreBegun");
   revision.isDataRestored = base::isTrue(json, "DataRestored");
   revision.changed = base::texts(json, "Changed");
   revision.useLocal = base::texts(json, "UseLocal");
@@ -197,10 +200,11 @@ std::string Stack::authFor(std::string_view image) const {
   return found == registryAuth.end() ? "" : found->second;
 }
 
-// A revision whose snapshot has failed was not applied, so the next one found the same data.
+// After a revision that was not applied, the next one found the same data.
 const services::StackSnapshot& Stack::dataAfter(uint64_t number) const {
   const Revision* next = find(number + 1);
-  while (next && next->needsSnapshot()) next = find(next->number + 1);
+  uint64_t passed = number;
+  for (; next && next->isHeldBack(); next = find(passed + 1)) passed = next->number;
   const std::string subject = "revision " + std::to_string(number) + " of stack " + name;
   if (next && next->isDataRestored)
     throw base::ApiError(
@@ -212,6 +216,11 @@ const services::StackSnapshot& Stack::dataAfter(uint64_t number) const {
     throw base::ApiError(409, subject + " was replaced by a rollback, which takes no snapshot; " +
                                   "to get the data of an earlier revision, such as " +
                                   std::to_string(next->rollbackTo) + ", pass --to with its number");
+  if (!next && passed < version())
+    throw base::ApiError(409,
+                         "the history no longer has the revision that replaced " + subject +
+                             "; if \"docker drover volume snapshots\" still lists before-deploy-" +
+                             std::to_string(passed + 1) + ", restore that for each volume");
   if (!next && number < version())
     throw base::ApiError(409, subject + " still runs, because the later deploys changed nothing; " +
                                   "to go back further, pass --to with an earlier revision");
@@ -227,7 +236,10 @@ const Revision* Stack::newerDataThan(const services::StackSnapshot& snapshot) co
   const auto newest = std::find_if(revisions.rbegin(), revisions.rend(), [](const Revision& each) {
     return each.snapshot && !each.snapshot->id.empty();
   });
-  return newest == revisions.rend() || newest->snapshot->id == snapshot.id ? nullptr : &*newest;
+  if (newest == revisions.rend() || newest->snapshot->id == snapshot.id) return nullptr;
+  const auto replaced =
+      std::find_if_not(newest + 1, revisions.rend(), std::mem_fn(&Revision::isHeldBack));
+  return replaced == revisions.rend() ? nullptr : &*replaced;
 }
 
 Revision rollbackTo(const Revision& earlier) {

@@ -87,10 +87,13 @@ struct Revision {
   // The data before it was applied. The ID is empty if there was none.
   std::optional<services::StackSnapshot> snapshot;
   std::optional<services::StackSnapshot> restores;  // for a rollback with data
+  bool isRestoreBegun = false;                      // the stack may have been stopped for it
   bool isDataRestored = false;
 
   bool needsSnapshot() const { return takesSnapshots && rollbackTo == 0 && !snapshot; }
   bool needsRestore() const { return restores && !isDataRestored; }
+  // Whether nothing of it was applied, because its snapshot or its restore has not succeeded.
+  bool isHeldBack() const { return needsSnapshot() || needsRestore(); }
   bool isUnderWay() const { return state <= State::converging; }
 };
 
@@ -135,7 +138,7 @@ struct Stack {
   bool canRepeatCommit() const;
   // Returns the data as that revision left it. Throws base::ApiError if no snapshot has that.
   const services::StackSnapshot& dataAfter(uint64_t number) const;
-  // Returns the last revision that took a snapshot, unless it took this one.
+  // Returns the revision whose data is in the newest snapshot, unless that is this one.
   const Revision* newerDataThan(const services::StackSnapshot& snapshot) const;
   // Numbers and appends a revision. The oldest is dropped, unless it is the last good one. A
   // revision of the image watch also spares those that tell the watch which images to leave out.
