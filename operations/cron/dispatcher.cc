@@ -72,6 +72,16 @@ std::optional<int64_t> Dispatcher::absentSince(const Job& job,
   return since;
 }
 
+// After a reboot, a database is still starting when its dump is made up. The run waits for the
+// health check, but not so long that it would be missed.
+bool Dispatcher::awaitsHealth(const Job& job, int64_t time, int64_t now) const {
+  constexpr int64_t marginSeconds = 5;
+  const auto containers = jobs_.containersOf(job);
+  return !containers.empty() && containers.front()->second.health == "starting" &&
+         !isMissed(job.asked, time, now + marginSeconds) &&
+         !lastDueTime(job.asked.schedule, time, now + marginSeconds);
+}
+
 Clock Dispatcher::advance(Clock clock, int64_t now, std::vector<Run>& missed) {
   settle(clock.due);
   const int64_t through = doneThrough(clock, now);
@@ -105,7 +115,7 @@ Clock Dispatcher::advance(Clock clock, int64_t now, std::vector<Run>& missed) {
                                     : "its node or engine was away, or the cluster had no quorum"));
       return true;
     }
-    if (job->isCommand() && each.node.empty()) {
+    if (job->isCommand() && each.node.empty() && !awaitsHealth(*job, each.time, now)) {
       each.node = commands_.nodeFor(*job, tried == tried_.end() ? "" : tried->second.node);
       fresh_.insert(run.id);
     }

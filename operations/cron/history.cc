@@ -32,6 +32,13 @@ void keepNewer(std::optional<Run>& known, const std::optional<Run>& other, int64
   if (other && (!known || *other.*time >= *known.*time)) known = other;
 }
 
+Run unfinished(Run run) {
+  run.state = state::failed;
+  run.error = "its result was not stored, because droverd stopped or its disk was full";
+  run.finishedAt = run.startedAt;
+  return run;
+}
+
 }  // namespace
 
 History::History(catalog::Context& context, LostNodes lost, std::string path)
@@ -64,7 +71,12 @@ void History::load() {
     if (!database(false)) return;
     Statement select(*database_, "SELECT run FROM runs ORDER BY started");
     while (select.step()) {
-      if (const std::optional<Run> run = decodeRun(select.blob(0))) note(*run);
+      const std::optional<Run> run = decodeRun(select.blob(0));
+      if (!run) continue;
+      // The disk may have been full when an earlier run started or ended. It is not repeated.
+      if (run->state != state::skipped && run->state != state::missed)
+        own_[run->job].active.reset();
+      note(run->isActive() && run->exec.empty() ? unfinished(*run) : *run);
     }
   } catch (const std::exception& error) {
     context_.log.warn("cannot read the history of scheduled jobs", {{"reason", error.what()}});
@@ -127,7 +139,8 @@ std::vector<Run> History::runsOf(const std::string& job) {
   if (database(false)) {
     Statement select(*database_, "SELECT run FROM runs WHERE job = ?");
     for (select.bind(job); select.step();) {
-      if (const std::optional<Run> run = decodeRun(select.blob(0))) byId[run->id] = *run;
+      if (const std::optional<Run> run = decodeRun(select.blob(0)))
+        byId[run->id] = run->isActive() ? unfinished(*run) : *run;
     }
   }
   if (const auto latest = own_.find(job); latest != own_.end()) {

@@ -31,7 +31,7 @@ class History {
   History(catalog::Context& context, LostNodes lost, std::string path);
   ~History();
 
-  // ---- of this node. A full disk loses the history, but keeps no job from running.
+  // ---- of this node. A full disk loses the history, but does not fail a run.
   void save(const std::vector<Run>& runs, std::string_view output = {});
   std::vector<Run> runsOf(const std::string& job);
   std::optional<std::string> outputOf(const std::string& job, const std::string& run);

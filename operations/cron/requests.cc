@@ -107,7 +107,9 @@ base::Task<Requests::Runs> Requests::runsOf(Job job) {
   std::set<std::string> seen;
   std::erase_if(found.all, [&](const auto& each) { return !seen.insert(each.first.id).second; });
   std::ranges::stable_sort(found.all, std::greater(), [](const auto& each) {
-    return each.first.state == state::missed ? each.first.scheduledAt : each.first.startedAt;
+    const Run& run = each.first;
+    return std::pair(run.state == state::missed ? run.scheduledAt : run.startedAt,
+                     run.isActive() ? INT64_MAX : run.finishedAt);
   });
   co_return found;
 }

@@ -73,15 +73,18 @@ uint64_t placedSlotsOf(const services::Service& service,
 }
 
 // A run that was made up at the end of its window still gets a moment to find a node.
-bool hasFoundNoNode(const Job& job, const services::ScheduledRun& run,
-                    const std::vector<const services::Task*>& tasks) {
+bool lacksNode(const services::ScheduledRun& run, const std::vector<const services::Task*>& tasks) {
   constexpr int64_t placeSeconds = 10;
-  const int64_t now = base::unixTime();
-  return run.scheduledAt != 0 && run.placedSlots == 0 && now - run.startedAt > placeSeconds &&
-         isMissed(job.asked, run.scheduledAt, now) &&
+  return run.scheduledAt != 0 && run.placedSlots == 0 &&
+         base::unixTime() - run.startedAt > placeSeconds &&
          std::ranges::all_of(tasks, [](const services::Task* each) {
            return each->state == services::State::pending;
          });
+}
+
+Run missedRun(const Run& run) {
+  return endedRun(run, state::missed,
+                  "no node could run it in time" + (run.error.empty() ? "" : ": " + run.error));
 }
 
 }  // namespace
@@ -139,11 +142,32 @@ std::optional<Run> ServiceRuns::activeRunOf(const Job& job) const {
   return placed(std::move(run), tasks.back());
 }
 
-base::Task<Run> ServiceRuns::start(Job job, Run run) {
+bool ServiceRuns::isUnderWay(const services::Task* task) const {
+  const auto* entry =
+      task->container.empty() ? nullptr : context_.index.find(task->container).entry;
+  return isLive(*task) &&
+         (task->state != services::State::running || (entry && entry->second.running));
+}
+
+// Returns the active run as ended if it gives way to the next one. Throws if it may have ended
+// already, as after a reboot, so that the dispatcher tries again once its result is known.
+std::optional<Run> ServiceRuns::displacedBy(const Job& job, const Run& next) const {
   const std::optional<Run> earlier = activeRunOf(job);
-  if (earlier && earlier->id != run.id && job.asked.replaces)
-    co_await finish(job.service,
-                    endedRun(*earlier, state::replaced, "the next run has replaced it"));
+  if (!earlier || earlier->id == next.id) return std::nullopt;
+  const services::Service& service = *services_.service(job.service).object;
+  const std::vector<const services::Task*> tasks = currentTasks(service);
+  if (next.scheduledAt != 0) {
+    if (std::ranges::none_of(tasks, std::bind_front(&ServiceRuns::isUnderWay, this)))
+      throw base::ApiError(409, "the result of run " + earlier->id + " was not known yet");
+    if (lacksNode(service.run, tasks)) return missedRun(*earlier);
+  }
+  if (!job.asked.replaces) return std::nullopt;
+  return endedRun(*earlier, state::replaced, "the next run has replaced it");
+}
+
+base::Task<Run> ServiceRuns::start(Job job, Run run) {
+  if (std::optional<Run> earlier = displacedBy(job, run))
+    co_await finish(job.service, std::move(*earlier));
   run.startedAt = base::unixTime<base::milliseconds>();
   std::string active;
   const auto begin = [&](std::optional<services::Service>& service) {
@@ -178,11 +202,15 @@ bool ServiceRuns::mayFindTasks(const std::string& run) {
   return now < since + tasksKnownWithin;
 }
 
-// A new leader first has to learn whether the tasks of an earlier run have ended in time.
-bool ServiceRuns::hasTimedOut(const Job& job, const Run& run) const {
+// The wait for a node does not count, because the catch-up window limits it. A new leader first has
+// to learn whether the tasks of an earlier run have ended in time.
+bool ServiceRuns::hasTimedOut(const Job& job, const services::ScheduledRun& run) const {
   const int64_t now = base::unixTime<base::milliseconds>();
-  return now > run.startedAt + 1000 + job.asked.timeout.count() &&
-         (run.startedAt + 1000 >= leadsSince_ || now > leadsSince_ + takesOverWithin.count());
+  const int64_t began = (std::max(run.startedAt, run.placedAt) + 1) * 1000;
+  const bool waits = run.placedSlots == 0 && run.scheduledAt != 0 &&
+                     !isMissed(job.asked, run.scheduledAt, now / 1000);
+  return !waits && now > began + job.asked.timeout.count() &&
+         (began >= leadsSince_ || now > leadsSince_ + takesOverWithin.count());
 }
 
 void ServiceRuns::reconcile() {
@@ -205,14 +233,14 @@ void ServiceRuns::reconcile() {
       if (outcome.failed->exitCode != 0) run->exitCode = outcome.failed->exitCode;
     } else if (outcome.hasEnded && outcome.lacksTask) {
       run = endedRun(*run, state::failed, "its node was lost, or its container was removed");
-    } else if (!isIncomplete && hasFoundNoNode(job, service.run, tasks)) {
-      run =
-          endedRun(*run, state::missed,
-                   "no node could run it in time" + (run->error.empty() ? "" : ": " + run->error));
+    } else if (!isIncomplete && lacksNode(service.run, tasks) &&
+               isMissed(job.asked, service.run.scheduledAt, base::unixTime())) {
+      run = missedRun(*run);
     } else if (outcome.hasEnded) {
       run = endedRun(*run, state::succeeded);
       run->exitCode = 0;
-    } else if (hasTimedOut(job, *run)) {
+    } else if (placedSlotsOf(service, tasks) <= service.run.placedSlots &&
+               hasTimedOut(job, service.run)) {
       run = endedRun(*run, state::timedOut,
                      "it did not finish within " + base::shortDuration(job.asked.timeout) +
                          (run->error.empty() ? "" : ": " + run->error));
@@ -232,6 +260,7 @@ base::Task<> ServiceRuns::notePlaced(std::string service, std::string run, uint6
   co_await context_.loop.nextTurn();
   const auto note = [&](std::optional<services::Service>& now) {
     if (!now || now->run.id != run || now->run.placedSlots >= slots) return false;
+    if (now->run.placedSlots == 0) now->run.placedAt = base::unixTime();
     now->run.placedSlots = slots;
     return true;
   };

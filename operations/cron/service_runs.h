@@ -26,7 +26,9 @@ class ServiceRuns {
 
  private:
   void reconcile();
-  bool hasTimedOut(const Job& job, const Run& run) const;
+  bool isUnderWay(const services::Task* task) const;
+  std::optional<Run> displacedBy(const Job& job, const Run& next) const;
+  bool hasTimedOut(const Job& job, const services::ScheduledRun& run) const;
   bool mayFindTasks(const std::string& run);
   base::Task<> notePlaced(std::string service, std::string run, uint64_t slots);
   base::Task<> finish(std::string service, Run run);

@@ -488,6 +488,16 @@ def test_a_job_service_waits_for_the_node_of_its_bind_mount(site, tmp_path, opti
     eventually(lambda: "waiting for node" in history(site, "shop_job")[-1]["Error"], "the task waits")
     home.start()
     assert await_runs(site, "shop_job", "succeeded", 2)[-1]["Node"] == home.name
+    site.docker("node", "update", "--availability=pause", home.name)
+    site.drover("cron", "run", "--detach", "shop_job")
+    eventually(lambda: "waiting for node" in history(site, "shop_job")[-1]["Error"], "the task waits")
+    site.docker("node", "update", "--availability=active", home.name)
+    assert await_runs(site, "shop_job", "succeeded", 3)[-1]["Node"] == home.name
+
+    site.kill(home)
+    site.await_down(home)
+    site.docker("service", "update", "--detach", f"--constraint-add=node.hostname=={site.nodes[1].name}", "shop_job")
+    assert site.drover("cron", "run", "shop_job") == site.nodes[1].name
 
 
 def test_a_task_that_ended_while_all_droverds_were_down_has_not_timed_out(site, tmp_path):
@@ -502,3 +512,45 @@ def test_a_task_that_ended_while_all_droverds_were_down_has_not_timed_out(site, 
     for node in site.nodes:
         node.start()
     await_runs(site, "short", "succeeded")
+
+
+def test_the_wait_for_a_node_does_not_count_towards_the_timeout(site):
+    site.broken = True
+    due = time.gmtime(time.time() + 10)
+    job = {"cron.schedule": f"{due.tm_sec} {due.tm_min} {due.tm_hour} * * *", "cron.timeout": "10s"}
+    site.docker(*SERVICE, "--detach", "--mode=replicated-job", "--name=late", "--constraint=node.labels.disk==big",
+                *labels(job), "busybox", "sleep", "2")  # fmt: skip
+    await_runs(site, "late", "running")
+    time.sleep(13)
+    site.docker("node", "update", "--label-add=disk=big", site.nodes[1].name)
+    await_runs(site, "late", "succeeded")
+
+
+def test_a_run_without_a_node_gives_way_to_the_next_time(site):
+    site.docker(*SERVICE, "--detach", "--mode=replicated-job", "--name=pinned", "--constraint=node.hostname==gone",
+                *labels({"cron.schedule": "*/15 * * * * *"}), "busybox", "true")  # fmt: skip
+    assert "no suitable node" in await_runs(site, "pinned", "missed")[0]["Error"]
+
+
+def test_a_command_waits_until_its_container_is_healthy(site):
+    due = time.gmtime(time.time() + 8)
+    job = {"schedule": f"{due.tm_sec} {due.tm_min} {due.tm_hour} * * *", "command": "test -e /up"}
+    name = container(site, job, "--health-cmd=test -e /up", "--health-interval=1s", "--health-start-period=1h")
+    time.sleep(12)
+    site.docker("exec", name, "touch", "/up")
+    await_runs(site, name, "succeeded")
+
+
+def test_the_volume_of_an_active_run_is_neither_moved_nor_restored(site):
+    mount = "--mount=type=volume,src=shop,dst=/data"
+    site.docker(*SERVICE, "--name=app", mount, "busybox", "sleep", "1d")
+    site.docker(*SERVICE, "--mode=replicated-job", "--name=report", mount, *labels({"cron.schedule": "off"}),
+                "busybox", "sleep", "1d")  # fmt: skip
+    site.drover("volume", "snapshot", "shop")
+    site.drover("cron", "run", "--detach", "report")
+    eventually(lambda: len(site.docker("ps", "--quiet").split()) == 2, "the run's task")
+    tasks = site.docker("ps", "--quiet")
+    other = next(node.name for node in site.nodes if node.name != history(site, "report")[-1]["Node"])
+    for command in (("move", "shop", other), ("restore", "--force", "shop")):
+        assert "job report is running" in plugin.run(site.via, "volume", *command, status=1)[1]
+    assert site.docker("ps", "--quiet") == tasks

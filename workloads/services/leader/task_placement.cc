@@ -64,7 +64,7 @@ TaskPlacement::Choice TaskPlacement::choose(const Service& service, const Task& 
     previous = nullptr;
   const std::string home = previous ? previous->node : homes_.bindHomeOf(service, task, volumes);
   if (choice.node.empty() && task.node.empty() && service.asked.isScheduled && volumes.hasBinds)
-    choice.why = whyRunWaits(service, task, policy, volumes.boundData.empty() ? "" : home);
+    choice = chooseForRun(service, task, policy, volumes.boundData.empty() ? "" : home);
   if (!choice.why.empty()) return choice;
   if (choice.node.empty() && !home.empty() && task.node.empty())
     choice = choosePrevious(service, task, policy, home, previous && isLive(*previous));
@@ -90,17 +90,25 @@ TaskPlacement::Choice TaskPlacement::choose(const Service& service, const Task& 
 }
 
 // A scheduled job has no running task that would keep it on its node. On another node it would
-// succeed with the wrong directory, and stay there.
-std::string TaskPlacement::whyRunWaits(const Service& service, const Task& task,
-                                       const labels::Policy& policy, std::string node) {
+// succeed with the wrong directory, and stay there. Returns neither a node nor a reason if it is
+// tied to no node that its constraints allow.
+TaskPlacement::Choice TaskPlacement::chooseForRun(const Service& service, const Task& task,
+                                                  const labels::Policy& policy,
+                                                  const std::string& home) {
+  std::vector<std::string> nodes;
   for (const Service* other : servicesSharingDirectory(service, directory_)) {
-    if (node.empty()) node = nodeOfService(*other, tasks_, homes_);
+    // Replicas with one directory have it on shared storage.
+    if (service.asked.replicas == 1 && other->asked.replicas <= 1 && !other->asked.isScheduled)
+      nodes.push_back(nodeOfService(*other, tasks_, homes_));
   }
-  if (node.empty()) return {};
-  const scheduler::Placement placement = placeOn(service, task, policy, node);
-  const scheduler::Rejection* rejection = rejectionOf(node, placement);
-  if (!rejection || rejection->filter != "health") return {};
-  return "waiting for node " + rejection->name + ", which has the job's bind mount and is down";
+  nodes.push_back(home);
+  const std::set<std::string> allowed = scheduler_.fitting(policy).keeping;
+  const auto node = std::ranges::find_first_of(nodes, allowed);
+  if (node == nodes.end()) return {};
+  const scheduler::Placement placement = placeOn(service, task, policy, *node);
+  if (!placement.candidates.empty()) return {*node};
+  return {"", "waiting for node " + homes_.nameOf(*node) + ", which has the job's bind mount and " +
+                  obstacleOn(*node, placement)};
 }
 
 // Returns neither a node nor a reason if the task has to move.

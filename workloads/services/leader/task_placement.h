@@ -44,8 +44,8 @@ class TaskPlacement {
                         const std::string& error);
 
  private:
-  std::string whyRunWaits(const Service& service, const Task& task, const labels::Policy& policy,
-                          std::string node);
+  Choice chooseForRun(const Service& service, const Task& task, const labels::Policy& policy,
+                      const std::string& home);
   Choice choosePrevious(const Service& service, const Task& task, const labels::Policy& policy,
                         const std::string& node, bool isInUse);
   Choice chooseAnyNode(const Service& service, const Task& task, const labels::Policy& policy,

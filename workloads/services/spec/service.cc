@@ -164,7 +164,7 @@ std::string encode(const Service& service) {
   if (const ScheduledRun& run = service.run; !run.id.empty()) {
     json.object("Run").member("ID", run.id).member("Scheduled", run.scheduledAt);
     json.member("Started", run.startedAt).member("Active", run.isActive);
-    json.member("Placed", run.placedSlots).endObject();
+    json.member("Placed", run.placedSlots).member("PlacedAt", run.placedAt).endObject();
   }
   json.member("Auth", service.auth).member("PreviousAuth", service.previousAuth);
   if (service.isRestricted(service.revision)) json.member("Restricted", true);
@@ -223,7 +223,9 @@ std::optional<Service> decodeService(std::string_view id, uint64_t index, std::s
   service.run = {std::string(base::text(run, "ID")),
                  static_cast<int64_t>(base::number(run, "Scheduled") & UINT32_MAX),
                  static_cast<int64_t>(base::number(run, "Started") & UINT32_MAX),
-                 base::isTrue(run, "Active"), base::number(run, "Placed")};
+                 base::isTrue(run, "Active"),
+                 base::number(run, "Placed"),
+                 static_cast<int64_t>(base::number(run, "PlacedAt"))};
   return service;
 }
 

@@ -66,6 +66,7 @@ struct ScheduledRun {
   bool isActive = false;
   // The slots up to this one have had a task on a node. A global job counts its nodes.
   uint64_t placedSlots = 0;
+  int64_t placedAt = 0;  // of the first task
   bool operator==(const ScheduledRun&) const = default;
 };
 
