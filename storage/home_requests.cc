@@ -143,9 +143,14 @@ base::Task<std::string> HomeRequests::addDirectory(std::string request) {
     requireGrantedDirectory(site_, wanted, false);
     co_await catalog::requireUnprotected(site_.context.restrictions, containersAt(site_, wanted));
   }
+  std::set<std::string> existing;
+  for (const Volume* each : site_.volumes.directoriesOn(wanted.home)) existing.insert(each->id);
   const Adoption::LabelSource none;
   const std::string id = co_await operations_.directories.adopt(located, none);
-  if (!asked.isAdmin) co_await requireUnprotectedVolume(site_, id);
+  if (!asked.isAdmin) {
+    requireGrantedDirectory(site_, site_.volumes.get(id), existing.contains(id));
+    co_await requireUnprotectedVolume(site_, id);
+  }
   co_await changeLabels(id, added, std::vector<std::string>());
   co_return base::encodeJson(shownVolume(site_, site_.volumes.get(id)));
 }

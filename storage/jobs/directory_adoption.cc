@@ -207,7 +207,10 @@ void DirectoryAdoption::reconcile() {
 // The labels of a container that a member may have created can do only what that member can.
 base::Task<> DirectoryAdoption::relabel(std::string id, Wanted wanted) {
   const bool isRestricted = co_await mayBeOfMember(site_, wanted.container);
-  if (isRestricted) co_await requireUnprotectedVolume(site_, id);
+  if (isRestricted) {
+    requireGrantedDirectory(site_, site_.volumes.get(id), true);
+    co_await requireUnprotectedVolume(site_, id);
+  }
   co_await adoption_.relabel(std::move(id), std::move(wanted.source));
 }
 
