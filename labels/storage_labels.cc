@@ -109,7 +109,7 @@ void readExcludedPaths(std::string_view value, StorageValues& values) {
       throw BadValue{each.at, shown(each.text) +
                                   " is neither an absolute path, such as /data/cache, nor a name, "
                                   "such as *.log"};
-    if (pattern.find_first_not_of("/*.") == pattern.npos)
+    if (excludesEverything(pattern))
       throw BadValue{each.at, shown(each.text) + " would exclude everything"};
     patterns.push_back(std::move(pattern));
   }
@@ -206,6 +206,11 @@ constexpr StorageKey storageKeyTable[] = {
      [](std::string_view value, StorageValues& to) { to.policy.isShared = yesOrNo(value); }}};
 
 }  // namespace
+
+bool excludesEverything(std::string_view pattern) {
+  const bool namesHiddenFiles = pattern == ".*" || pattern.ends_with("/.*");
+  return !namesHiddenFiles && pattern.find_first_not_of("/*.") == pattern.npos;
+}
 
 std::span<const StorageKey> storageKeys() {
   return storageKeyTable;

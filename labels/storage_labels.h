@@ -51,6 +51,9 @@ const StorageKey* findStorageKey(std::string_view name);
 std::optional<Problem> readStorageLabel(const StorageKey& key, const Labels& labels,
                                         StorageValues& values);
 
+// `pattern` is a name, or a path that starts at the directory.
+bool excludesEverything(std::string_view pattern);
+
 // Returns why the container's mounts do not fit its selection of paths. `mounts` has the source of
 // each mount point. Defined in storage_paths.cc.
 std::optional<Problem> problemOfSelection(const Policy& container,

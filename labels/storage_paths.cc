@@ -50,6 +50,11 @@ std::optional<Problem> problemOfSelection(const Policy& container,
                      shown(pattern) + " is not below a bind mount that " + snapshotPathsLabel +
                          " selects; use the path in the container",
                      ""};
+    if (pattern != mount->first && excludesEverything(pattern.substr(mount->first.size())))
+      return Problem{snapshotExcludeLabel, 0,
+                     shown(pattern) + " would exclude everything in its bind mount; exclude " +
+                         shown(mount->first) + " itself, or do not select it",
+                     ""};
     if (!mount->second.starts_with('/'))
       warnings.push_back(std::string(snapshotExcludeLabel) + ": has no effect on " +
                          shown(pattern) + ", because a volume is always saved as a whole");

@@ -39,7 +39,13 @@ std::string exclusionsBelow(const std::string& source, const labels::PathSelecti
           deepest = &each;
       }
       if (!deepest || !docker::isWithin(deepest->source, source)) continue;
-      own = deepest->source.substr(source.size()) + pattern.substr(deepest->target.size());
+      own = deepest->source.substr(source.size());
+      // One pattern that does not parse would cancel the whole list.
+      std::ranges::replace_if(
+          own,
+          [](char each) { return std::string_view("[\\!,*").find(each) != std::string_view::npos; },
+          '?');
+      own += pattern.substr(deepest->target.size());
     }
     if (!own.empty()) list.append(list.empty() ? "" : ",").append(own);
   }

@@ -217,9 +217,13 @@ def test_a_member_reaches_only_the_paths_of_an_exception(site, folder):
     assert run("add", f"{node.name}:{folder}")[0] == run("snapshot", f"{node.name}:{folder}")[0] == 0
     assert "may not write to" in run("restore", "--force", f"{node.name}:{folder}")[1]
     assert "only an admin" in run("restore", f"{node.name}:{folder}", "--to-path", f"{folder}2")[1]
-    for change in (("rm", "--force"), ("update", "--label-add=snapshot.schedule=off")):
+    for change in (("rm", "--force"), ("update", "--label-add=snapshot.schedule=off"), ("add",)):
         assert "may not write to" in run(*change, f"{node.name}:{folder}")[1]
     assert "may not write to" in run("forget", "--force", f"{node.name}:{folder}@latest")[1]
+    member.docker("run", "-d", "--init", f"-v{folder}:/data:ro",
+                  *labels({"node": node.name, "snapshot.keep": "last=1", **SELECTS}), "busybox", "sleep", "1d")
+    eventually(lambda: "may not write to" in node.log().partition("relabel")[2], "the labels are refused")
+    assert "io.drover.snapshot.keep" not in Volume(site, f"{node.name}:{folder}").status()["Policy"]
     copy = member.cli("volume", "create", f"--label=io.drover.restore.from={hidden.name}", "copy")
     assert copy.returncode == 1 and b"Error response from daemon" in copy.stderr
     assert all(each.process.poll() is None for each in site.nodes)
@@ -448,3 +452,13 @@ def test_a_restore_does_not_write_through_a_hard_link_that_leads_outside(site, f
     assert (folder / "changed").read_text() == "old" and (folder / "twin").samefile(folder / "changed")
     assert (folder.parent / "changed").read_text() == "new" and (folder.parent / "private").stat().st_mode & 0o77 == 0
     assert (folder.parent / "same").samefile(folder / "same")
+
+
+def test_hidden_files_can_be_excluded_but_not_a_whole_selected_mount(site, folder):
+    everything = labels(SELECTS | {"snapshot.exclude": "/data/*"})
+    assert b"would exclude everything" in site.via.cli("create", f"-v{folder}:/data", *everything, "busybox").stderr
+    app = Bound(site, folder, SELECTS | {"snapshot.exclude": "/data/.*,*.tmp"})
+    app.snapshot()
+    app.sh("touch /data/.hidden /data/a.tmp /data/other")
+    app.do("restore", "--force")
+    assert sorted(each.name for each in folder.iterdir()) == [".hidden", "a.tmp"]
