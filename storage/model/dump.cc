@@ -45,6 +45,7 @@ errors=$(sed '1,/^.connect /s/^DROP DATABASE IF EXISTS \(.*\);/UPDATE pg_databas
   FROM pg_stat_activity WHERE pid <> pg_backend_pid() AND backend_type !~ \$\$^autovacuum\$\$") || exit
 if [ -n "$busy" ]; then echo "nothing was loaded; stop the clients of these databases first: $busy" >&2; exit 1; fi
 sed -e '1,/^.connect /s/^DROP DATABASE IF EXISTS \(.*\);/UPDATE pg_database SET datistemplate = false WHERE quote_ident(datname) = $n$\1$n$; &/' \
+  -e "1,/^.connect /s/^\(ALTER ROLE \"*$PGUSER\"* WITH .*\) PASSWORD '[^']*'/\1/" \
   -e '1,/^.connect /s/^.connect /\\set ON_ERROR_STOP on &/' | psql --no-password --quiet postgres)sh"};
 
 // The system databases are left out, because they do not load into another version. A client
@@ -173,13 +174,14 @@ std::vector<std::string> loadCommand(const labels::Dump& dump) {
   return dump.load.empty() ? presetCommand(dump.preset, &Preset::load) : withPipefail(dump.load);
 }
 
+// A client may take the end of an interrupted export for the end of the dump.
 std::string loadExample(const Volume& dump) {
   const Preset* preset = presetNamed(dump.dumpPreset);
-  const std::string start = "docker drover volume export " + (dump.removed ? dump.id : dump.name) +
-                            " | docker exec -i CONTAINER ";
-  if (!preset) return start + "COMMAND";
+  const std::string start = "(set -o pipefail; docker drover volume export " +
+                            (dump.removed ? dump.id : dump.name) + " | docker exec -i CONTAINER ";
+  if (!preset) return start + "COMMAND)";
   return start + "sh -c " +
-         cli::shellQuoted(std::string(readVariable) + preset->login + preset->manualLoad);
+         cli::shellQuoted(std::string(readVariable) + preset->login + preset->manualLoad) + ")";
 }
 
 std::string MarkedStream::push(std::string bytes) {

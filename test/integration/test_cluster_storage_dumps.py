@@ -34,7 +34,7 @@ def load_of(site, dump):
     """Returns the command that the plugin suggests for loading the dump, and the dump."""
     hint = plugin.run(site.via, "volume", "snapshots", dump.name)[1]
     exported = plugin.with_plugin(site.via.api).cli("drover", "volume", "export", dump.name).stdout
-    return shlex.split(hint.partition("CONTAINER ")[2]), exported
+    return shlex.split(hint.partition("CONTAINER ")[2].strip().removesuffix(")")), exported
 
 
 @pytest.mark.parametrize("server", [databases.POSTGRES, databases.MARIADB, databases.MYSQL, databases.MONGODB],
@@ -71,6 +71,18 @@ def test_a_load_fails_rather_than_append_to_a_database_in_use(site):
     load, exported = load_of(site, dump)
     assert site.via.cli(*login, "-i", name, *load, input=exported).stderr.endswith(b"databases first: shop\n")
     assert site.docker("exec", name, "sh", "-c", server.rows) == rows
+
+
+def test_a_load_keeps_the_password_of_its_own_account(site):
+    old, new, server = site.name("old"), site.name("new"), databases.POSTGRES
+    server.run(site, old, *labels({"snapshot.dump": "postgres", **BY_HAND}))
+    site.docker("exec", old, "sh", "-c", server.fill)
+    dump = dump_of(site, old)
+    dump.snapshot()
+    server.run(site, new, "--env=POSTGRES_PASSWORD=rotated")
+    load, exported = load_of(site, dump)
+    site.docker("exec", "-i", new, *load, input=exported)
+    assert site.docker("exec", new, "sh", "-c", server.rows) == site.docker("exec", old, "sh", "-c", server.rows)
 
 
 def test_a_load_replaces_a_template_database(site):
