@@ -10,6 +10,8 @@
 namespace storage {
 namespace {
 
+constexpr const char* anonymousPrefix = "the anonymous volume of service ";
+
 // Returns the containers of other applications that a restore has to stop, and throws if it cannot
 // stop one. The restore checks this too, but only after the stack has stopped.
 std::vector<User> otherUsersOf(const Site& site, const std::string& stack, const Volume& volume) {
@@ -150,7 +152,7 @@ StackSnapshots::Data StackSnapshots::dataOf(const std::string& stack, const Spec
       for (const std::string& source : services::volumesOf(*service, each).boundData)
         data.binds.emplace(docker::cleanSource(source), each.node);
       if (std::ranges::any_of(entry->second.volumes, isAnonymous))
-        data.leftOut.insert("the anonymous volume of service " + service->asked.name);
+        data.leftOut.insert(anonymousPrefix + service->asked.name);
     }
   }
   for (const auto& [name, spec] : wanted) {
@@ -199,7 +201,8 @@ std::vector<std::string> StackSnapshots::restoreWarnings(
   }
   for (const std::string& each : data.leftOut)
     sentences.push_back("the snapshot lacks " + each.substr(0, each.find("; include it")) +
-                        ", which keeps its newer data");
+                        (each.starts_with(anonymousPrefix) ? ", which the stop deletes"
+                                                           : ", which keeps its newer data"));
   return sentences;
 }
 

@@ -191,6 +191,7 @@ int rollBackStack(Context& context) {
     const auto plan = context.client.post<api::Plan>(target + "&dry-run=1", "{}");
     if (!plan.restoredData)
       throw std::runtime_error("this droverd cannot restore the data of a stack; upgrade it");
+    if (!context.has("force")) printWarnings(context, plan.warnings);
     confirm(context, "Stop stack " + context.operands[0] + ", and restore " +
                          printable(*plan.restoredData) +
                          "? Later writes remain only in a snapshot that is taken first.");

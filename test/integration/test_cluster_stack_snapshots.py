@@ -196,3 +196,19 @@ def test_a_deploy_warns_that_a_selection_of_all_paths_does_not_cover_a_relative_
     stacks.write(tmp_path / "wiki", {"compose.yml": json.dumps({"services": {"app": service}})})
     output = stacks.deploy(site.via, "wiki", "-c", tmp_path / "wiki/compose.yml")
     assert "does not cover volume wiki_dir-data" in "".join(output)
+
+
+def test_a_rollback_with_data_does_not_delete_a_database_in_an_anonymous_volume(site, shop, tmp_path):
+    def deploy(version):
+        common = {"image": "busybox", "init": True}
+        services = {"app": common | {"command": ["sleep", version], "volumes": ["files:/files"]},
+                    "db": common | {"command": "sleep 1d", "volumes": ["/var/lib/postgresql/data"]}}  # fmt: skip
+        stacks.write(tmp_path / "an", {"compose.yml": json.dumps({"services": services, "volumes": {"files": {}}})})
+        stacks.deploy(site.via, "an", "-c", tmp_path / "an/compose.yml", "--snapshot")
+
+    deploy("1d")
+    deploy("2d")
+    assert "which the stop deletes" in plugin.run(site.via, "stack", "rollback", "an", "--with-data", status=1)[1]
+    stacks.run_in(site.via, "an_db", "echo 17 >/var/lib/postgresql/data/PG_VERSION")
+    assert "anonymous volume" in plugin.error(site.via, "stack", "rollback", "an", "--with-data", "--force")
+    assert stacks.run_in(site.via, "an_db", "cat /var/lib/postgresql/data/PG_VERSION") == "17"

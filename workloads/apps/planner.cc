@@ -5,6 +5,7 @@
 
 #include "base/sandbox.h"
 #include "docker/project_search.h"
+#include "workloads/apps/anonymous_volumes.h"
 #include "workloads/apps/model/json_edit.h"
 #include "workloads/apps/model/loopback.h"
 #include "workloads/apps/model/lost_variables.h"
@@ -359,6 +360,10 @@ base::Task<api::Plan> Planner::rollBack(DeployRequest request, std::optional<uin
     if (draft.revision.restores)
       restoredData = co_await site_.data.describe(request.stack, *draft.revision.restores,
                                                   request.isRestricted);
+    const StackSpecs stopped =
+        request.restoresData ? stacks_.live(request.stack).specs : StackSpecs();
+    for (const auto& each : stopped.services)
+      co_await refuseToStopAnonymousDatabase(site_, stacks_, each.first);
     co_await builds_.requireImages(draft.content.specs);
     co_await plan(request, draft);
     if (!request.isDryRun) co_await store(request, draft);
