@@ -110,5 +110,5 @@ def test_a_project_stays_protected_while_compose_removes_it(site):
     member = plugin.with_plugin(access.account(site.via, "ci", "member"))
     for name in ("web", "db"):
         site.docker("rm", name)
-    assert previous(site, "--stack=bank") == [("stdout", "password")]
+    eventually(lambda: sorted(text for _, text in previous(site, "--stack=bank")) == ["password", "ready"], "both logs")
     assert b"password" not in member.cli("drover", "logs", "--previous").stdout
