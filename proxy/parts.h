@@ -55,6 +55,7 @@ struct Parts : Foundation {
         context(loop, log, metrics, state, lists, local, agent, daemon),
         nodeAddress(context, daemon, options.kernel, overlay.dataPath, options.agent.stateDir) {
     pools.setDns([this] { return pools::Dns{zones.longestTtl(), zones.failingZone()}; });
+    storage.site.runsCommand = [this](const std::string& id) { return cron.commands.runsIn(id); };
   }
   ~Parts() {
     context.feed.close();

@@ -165,6 +165,12 @@ const std::string* CommandRuns::outputOf(const std::string& job, const std::stri
   return found != active_.end() && found->second->run.id == run ? &found->second->output : nullptr;
 }
 
+bool CommandRuns::runsIn(const std::string& container) const {
+  return std::ranges::any_of(active_, [&container](const auto& each) {
+    return each.second->run.containerId == container;
+  });
+}
+
 base::Task<> CommandRuns::carryOut(std::shared_ptr<Active> active,
                                    std::shared_ptr<Active> replaced) {
   co_await context_.loop.nextTurn();

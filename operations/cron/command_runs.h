@@ -33,6 +33,7 @@ class CommandRuns {
   base::Task<Started> startOn(std::string node, std::vector<Run> runs);
   // Returns the output so far of a run that is active on this node.
   const std::string* outputOf(const std::string& job, const std::string& run) const;
+  bool runsIn(const std::string& container) const;
 
  private:
   struct Active {

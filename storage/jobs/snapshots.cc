@@ -155,6 +155,7 @@ base::Task<std::string> Snapshots::take(std::vector<Volume> volumes, Snapshot ki
 base::Task<> Snapshots::lock(std::vector<std::string> ids, base::KeyedLock::Guard& repositories,
                              base::KeyedLock::Guard& dumps, base::KeyedLock::Guard& files) {
   repositories = co_await site_.locks.acquire(snapshotLock, ids);
+  co_await awaitCommands(site_, groupsOf(ids), std::chrono::hours(1));
   co_await holdDumps(site_, groupsOf(ids), dumps);
   files = co_await site_.locks.acquire(captureLock, idsOf(groupsOf(ids)));
 }

@@ -53,6 +53,18 @@ labels::Consistency strictestConsistency(const std::vector<Volume>& volumes) {
   return none;
 }
 
+base::Task<> awaitCommands(Site& site, std::vector<Volume> volumes, milliseconds limit) {
+  std::erase_if(volumes, [](const Volume& each) {
+    return each.policy.consistency != labels::Consistency::stop;
+  });
+  if (volumes.empty() || !site.runsCommand) co_return;
+  const std::vector<User> writers = co_await writersOf(site, std::move(volumes));
+  const base::Time until = site.context.loop.now() + limit;
+  while (site.context.loop.now() < until &&
+         std::ranges::any_of(writers, site.runsCommand, &User::id))
+    co_await base::sleepFor(site.context.loop, milliseconds(250));
+}
+
 Writers::Writers(Site& site)
     : site_(site),
       controller_(
@@ -61,6 +73,8 @@ Writers::Writers(Site& site)
           [this] { return reconcile(); }) {}
 
 base::Task<milliseconds> Writers::hold(Hold hold, Party& party) {
+  // A command can have started during the sync that precedes this.
+  co_await awaitCommands(site_, hold.volumes, std::chrono::minutes(5));
   // No part stops a container before all are ready.
   co_await party.meet();
   if (strictestConsistency(hold.volumes) != labels::Consistency::stop)

@@ -45,6 +45,10 @@ class Writers {
   catalog::Controller controller_;
 };
 
+// Waits, for at most `limit`, until no scheduled command runs in a container that a snapshot of
+// these volumes stops.
+base::Task<> awaitCommands(Site& site, std::vector<Volume> volumes, milliseconds limit);
+
 labels::Consistency strictestConsistency(const std::vector<Volume>& volumes);
 
 }  // namespace storage

@@ -88,6 +88,8 @@ struct Site {
   Meetings meetings;
   Pauses pauses;
   Reports reports;
+  // Whether a scheduled command is running in this container of this node. May be null.
+  std::function<bool(const std::string& container)> runsCommand;
   // When each directory was last found on another file system than its own, by ID.
   std::map<std::string, int64_t> unmountedAt;
   // Where the bind mounts of this node's containers lead, as far as that was examined.
