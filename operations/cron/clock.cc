@@ -45,6 +45,12 @@ bool isMissed(const labels::CronJob& job, int64_t time, int64_t now) {
          std::max(std::chrono::floor<std::chrono::seconds>(job.catchUp).count(), onTimeSeconds);
 }
 
+bool canWait(const labels::CronJob& job, int64_t time, int64_t now) {
+  constexpr int64_t marginSeconds = 5;
+  return !isMissed(job, time, now + marginSeconds) &&
+         !lastDueTime(job.schedule, time, now + marginSeconds);
+}
+
 int64_t doneThrough(const Clock& clock, int64_t now) {
   return clock.through > now + clockCorrectionSeconds ? now : clock.through;
 }

@@ -4,6 +4,7 @@
 #include "base/http_stream.h"
 #include "base/wall_clock.h"
 #include "docker/output_frames.h"
+#include "operations/cron/clock.h"
 
 namespace cron {
 namespace {
@@ -135,6 +136,10 @@ std::vector<std::string> CommandRuns::startHere(std::vector<Run> runs) {
     }
     for (const auto* entry : jobs_.containersOf(*job)) {
       if (entry->second.owner != self->id || !run.containerId.empty()) continue;
+      // After a reboot, the leader may have chosen this node by its earlier records.
+      if (entry->second.health == "starting" && run.scheduledAt != 0 &&
+          canWait(job->asked, run.scheduledAt / 1000, base::unixTime()))
+        continue;
       run.containerId = entry->first;
       run.container = entry->second.names.empty() ? "" : entry->second.names.front();
     }

@@ -75,11 +75,9 @@ std::optional<int64_t> Dispatcher::absentSince(const Job& job,
 // After a reboot, a database is still starting when its dump is made up. The run waits for the
 // health check, but not so long that it would be missed.
 bool Dispatcher::awaitsHealth(const Job& job, int64_t time, int64_t now) const {
-  constexpr int64_t marginSeconds = 5;
   const auto containers = jobs_.containersOf(job);
   return !containers.empty() && containers.front()->second.health == "starting" &&
-         !isMissed(job.asked, time, now + marginSeconds) &&
-         !lastDueTime(job.asked.schedule, time, now + marginSeconds);
+         canWait(job.asked, time, now);
 }
 
 Clock Dispatcher::advance(Clock clock, int64_t now, std::vector<Run>& missed) {

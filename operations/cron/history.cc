@@ -106,6 +106,8 @@ void History::publish(const std::string& job) {
 void History::save(const std::vector<Run>& runs, std::string_view output) {
   if (runs.empty()) return;
   for (const Run& run : runs) {
+    underWay_.erase(run.id);
+    if (run.isActive()) underWay_.insert(run.id);
     note(run);
     publish(run.job);
   }
@@ -140,7 +142,7 @@ std::vector<Run> History::runsOf(const std::string& job) {
     Statement select(*database_, "SELECT run FROM runs WHERE job = ?");
     for (select.bind(job); select.step();) {
       if (const std::optional<Run> run = decodeRun(select.blob(0)))
-        byId[run->id] = run->isActive() ? unfinished(*run) : *run;
+        byId[run->id] = run->isActive() && !underWay_.contains(run->id) ? unfinished(*run) : *run;
     }
   }
   if (const auto latest = own_.find(job); latest != own_.end()) {

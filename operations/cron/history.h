@@ -6,6 +6,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -57,6 +58,7 @@ class History {
   const std::string path_;
   std::unique_ptr<cluster::Database> database_;
   std::map<std::string, LatestRuns> own_;
+  std::set<std::string> underWay_;  // the IDs of the runs that this process has saved as active
   std::map<std::string, std::map<cluster::NodeId, LatestRuns>> published_;
 };
 

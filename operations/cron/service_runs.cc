@@ -233,6 +233,9 @@ void ServiceRuns::reconcile() {
       if (outcome.failed->exitCode != 0) run->exitCode = outcome.failed->exitCode;
     } else if (outcome.hasEnded && outcome.lacksTask) {
       run = endedRun(*run, state::failed, "its node was lost, or its container was removed");
+    } else if (job.isStopped && service.run.placedSlots == 0 &&
+               placedSlotsOf(service, tasks) == 0) {
+      run = endedRun(*run, state::skipped, "its stack was stopped before it had a node");
     } else if (!isIncomplete && lacksNode(service.run, tasks) &&
                isMissed(job.asked, service.run.scheduledAt, base::unixTime())) {
       run = missedRun(*run);

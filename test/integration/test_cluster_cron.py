@@ -554,3 +554,65 @@ def test_the_volume_of_an_active_run_is_neither_moved_nor_restored(site):
     for command in (("move", "shop", other), ("restore", "--force", "shop")):
         assert "job report is running" in plugin.run(site.via, "volume", *command, status=1)[1]
     assert site.docker("ps", "--quiet") == tasks
+
+
+@pytest.mark.parametrize("replicas", [1, 2])
+def test_a_job_service_follows_only_the_writer_of_its_directory(site, tmp_path, replicas):
+    site.broken = True
+    mount, home = f"--mount=type=bind,src={tmp_path},dst=/data", site.nodes[2]
+    create = (*SERVICE, "--label=com.docker.stack.namespace=shop")
+    for name, node, options in (("app", home, (mount, f"--replicas={replicas}")),
+                                ("web", site.nodes[1], (mount + ",readonly",))):  # fmt: skip
+        site.docker(*create, f"--name=shop_{name}", *options, f"--constraint=node.hostname=={node.name}",
+                    "busybox", "sleep", "1d")  # fmt: skip
+    site.docker(*create, "--mode=replicated-job", "--name=shop_job", mount + ("" if replicas == 1 else ",readonly"),
+                "--constraint=node.platform.os==linux", "--env=NODE={{.Node.Hostname}}",
+                *labels({"cron.schedule": "off"}), "busybox", "sh", "-c", "echo $NODE")  # fmt: skip
+    assert site.drover("cron", "run", "shop_job") == home.name
+    site.kill(*site.nodes)
+    for node in site.nodes[:2]:
+        node.start()
+    eventually(lambda: plugin.run(site.via, "cron", "run", "--detach", "shop_job", status=None)[0], "a quorum")
+    eventually(lambda: "waiting for node" in history(site, "shop_job")[-1]["Error"], "the task waits", 90)
+    home.start()
+    assert await_runs(site, "shop_job", "succeeded", 2)[-1]["Node"] == home.name
+
+
+def test_a_command_that_is_being_replaced_is_shown_as_running(site):
+    command = "trap 'touch /stopping; sleep 5; exit 1' TERM; touch /begun; sleep 1d & wait"
+    name = container(site, {"schedule": "off", "overlap": "replace", "command": command})
+    for file in ("/begun", "/stopping"):
+        site.drover("cron", "run", "--detach", name)
+        eventually(lambda: site.via.cli("exec", name, "ls", file).returncode == 0, file)
+    assert history(site, name)[0]["State"] in ("running", "replaced")
+
+
+def test_a_snapshot_that_stops_the_container_waits_for_its_command(site):
+    name = container(site, {"schedule": "off", "command": "touch /begun; sleep 15"}, "--volume=notes:/data",
+                     *labels({"snapshot.consistency": "stop", "snapshot.schedule": "off"}))  # fmt: skip
+    site.drover("cron", "run", "--detach", name)
+    eventually(lambda: site.via.cli("exec", name, "ls", "/begun").returncode == 0, "the command runs")
+    site.drover("volume", "snapshot", "notes")
+    assert [each["State"] for each in history(site, name)] == ["succeeded"]
+
+
+def test_a_run_waits_if_its_volume_and_its_directory_are_apart_and_ends_with_its_stack(site, tmp_path):
+    site.form(stacks.compose_option())
+    site.broken = True
+
+    def deploy(node):
+        app = {"image": "busybox", "init": True, "command": "sleep 1d", "volumes": [f"{tmp_path}:/data"],
+               "deploy": {"placement": {"constraints": [f"node.hostname == {node.name}"]}}}  # fmt: skip
+        job = {"image": "busybox", "command": "true", "volumes": [f"{tmp_path}:/data:ro", "cache:/cache"],
+               "deploy": {"mode": "replicated-job", "labels": {"io.drover.cron.schedule": "off"}}}  # fmt: skip
+        file = {"services": {"app": app, "job": job}, "volumes": {"cache": {}}}
+        stacks.write(tmp_path / "shop", {"compose.yml": json.dumps(file)})
+        stacks.deploy(site.via, "shop", "-c", tmp_path / "shop/compose.yml", "--force")
+
+    deploy(site.nodes[1])
+    site.drover("cron", "run", "shop_job")
+    deploy(site.nodes[2])
+    site.drover("cron", "run", "--detach", "shop_job")
+    eventually(lambda: "its bind mount is on node" in history(site, "shop_job")[-1]["Error"], "the task waits")
+    site.drover("stack", "stop", "shop")
+    await_runs(site, "shop_job", "skipped")

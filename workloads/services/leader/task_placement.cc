@@ -3,9 +3,11 @@
 #include <algorithm>
 
 #include "base/fault.h"
+#include "docker/mount_source.h"
 #include "workloads/services/leader/volume_groups.h"
 #include "workloads/services/plan/unplaced.h"
 #include "workloads/services/spec/constraint.h"
+#include "workloads/services/spec/shared_directory.h"
 
 namespace services {
 namespace {
@@ -48,6 +50,25 @@ std::string nodeOfService(const Service& service, const TaskBook& tasks, const V
   return homes.bindHomeOf(service, first, volumesOf(service, first));
 }
 
+// Returns the node on which the service writes to the directory, or an empty string. Replicas on
+// several nodes have it on shared storage.
+std::string nodeOfWriter(const Service& service, const std::string& directory,
+                         const TaskBook& tasks, const VolumeHomes& homes) {
+  Task slot;
+  slot.slot = 1;
+  const TaskVolumes volumes = volumesOf(service, slot);
+  if (std::ranges::none_of(volumes.boundData, [&directory](const std::string& each) {
+        return docker::isWithin(each, directory) || docker::isWithin(directory, each);
+      }))
+    return {};
+  std::string node = nodeOfService(service, tasks, homes);
+  for (; service.asked.replicas > 1 && slot.slot <= service.asked.replicas; slot.slot++) {
+    const std::string home = homes.bindHomeOf(service, slot, volumes);
+    if (!home.empty() && home != node) return {};
+  }
+  return node;
+}
+
 }  // namespace
 
 TaskPlacement::Choice TaskPlacement::choose(const Service& service, const Task& task,
@@ -63,8 +84,15 @@ TaskPlacement::Choice TaskPlacement::choose(const Service& service, const Task& 
   if (previous && !volumes.hasPerNode && !volumes.hasBinds && lackedAddress(*previous))
     previous = nullptr;
   const std::string home = previous ? previous->node : homes_.bindHomeOf(service, task, volumes);
-  if (choice.node.empty() && task.node.empty() && service.asked.isScheduled && volumes.hasBinds)
-    choice = chooseForRun(service, task, policy, volumes.boundData.empty() ? "" : home);
+  if (task.node.empty() && service.asked.isScheduled && volumes.hasBinds) {
+    const bool hasOwnHome = choice.node.empty() && !volumes.boundData.empty();
+    const Choice bound = chooseForRun(service, task, policy, hasOwnHome ? home : "");
+    if (!choice.node.empty() && !bound.node.empty() && bound.node != choice.node)
+      return {"", "the job's volumes are on node " + homes_.nameOf(choice.node) +
+                      ", and its bind mount is on node " + homes_.nameOf(bound.node) +
+                      "; see \"docker drover volume move\""};
+    if (!bound.node.empty() || !bound.why.empty()) choice = bound;
+  }
   if (!choice.why.empty()) return choice;
   if (choice.node.empty() && !home.empty() && task.node.empty())
     choice = choosePrevious(service, task, policy, home, previous && isLive(*previous));
@@ -97,12 +125,18 @@ TaskPlacement::Choice TaskPlacement::chooseForRun(const Service& service, const 
                                                   const std::string& home) {
   std::vector<std::string> nodes;
   for (const Service* other : servicesSharingDirectory(service, directory_)) {
-    // Replicas with one directory have it on shared storage.
-    if (service.asked.replicas == 1 && other->asked.replicas <= 1 && !other->asked.isScheduled)
-      nodes.push_back(nodeOfService(*other, tasks_, homes_));
+    if (service.asked.replicas == 1 && !other->asked.isScheduled)
+      nodes.push_back(
+          nodeOfWriter(*other, sharedDirectory(service.spec, other->spec), tasks_, homes_));
   }
   nodes.push_back(home);
-  const std::set<std::string> allowed = scheduler_.fitting(policy).keeping;
+  // Of a node that is down or starting, only the name and the ID are sure to be known.
+  labels::Policy named;
+  for (const std::string& each : service.asked.constraints) {
+    if (each.find("node.hostname") != each.npos || each.find("node.id") != each.npos)
+      named.constraints.push_back(readConstraint(each).rule);
+  }
+  const std::set<std::string> allowed = scheduler_.fitting(named).keeping;
   const auto node = std::ranges::find_first_of(nodes, allowed);
   if (node == nodes.end()) return {};
   const scheduler::Placement placement = placeOn(service, task, policy, *node);
