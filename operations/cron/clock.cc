@@ -45,9 +45,9 @@ bool isMissed(const labels::CronJob& job, int64_t time, int64_t now) {
          std::max(std::chrono::floor<std::chrono::seconds>(job.catchUp).count(), onTimeSeconds);
 }
 
-bool canWait(const labels::CronJob& job, int64_t time, int64_t now) {
+bool awaitsHealth(const labels::CronJob& job, std::string_view health, int64_t time, int64_t now) {
   constexpr int64_t marginSeconds = 5;
-  return !isMissed(job, time, now + marginSeconds) &&
+  return health == "starting" && !isMissed(job, time, now + marginSeconds) &&
          !lastDueTime(job.schedule, time, now + marginSeconds);
 }
 

@@ -44,8 +44,9 @@ inline constexpr catalog::ObjectKind<Clock> clockKind{
 std::optional<int64_t> lastDueTime(const labels::Schedule& schedule, int64_t after, int64_t now);
 // Whether it is too late to start the run.
 bool isMissed(const labels::CronJob& job, int64_t time, int64_t now);
-// Whether the run can still start a moment later.
-bool canWait(const labels::CronJob& job, int64_t time, int64_t now);
+// Whether the run waits for a container with this health status. After a reboot, a database is
+// still starting when its job is made up. The run never waits so long that it would be missed.
+bool awaitsHealth(const labels::CronJob& job, std::string_view health, int64_t time, int64_t now);
 // Returns the time after which runs are due. A leader's clock can be behind that of its
 // predecessor, but one that is far behind has been corrected.
 int64_t doneThrough(const Clock& clock, int64_t now);

@@ -137,8 +137,8 @@ std::vector<std::string> CommandRuns::startHere(std::vector<Run> runs) {
     for (const auto* entry : jobs_.containersOf(*job)) {
       if (entry->second.owner != self->id || !run.containerId.empty()) continue;
       // After a reboot, the leader may have chosen this node by its earlier records.
-      if (entry->second.health == "starting" && run.scheduledAt != 0 &&
-          canWait(job->asked, run.scheduledAt / 1000, base::unixTime()))
+      if (run.scheduledAt != 0 &&
+          awaitsHealth(job->asked, entry->second.health, run.scheduledAt / 1000, base::unixTime()))
         continue;
       run.containerId = entry->first;
       run.container = entry->second.names.empty() ? "" : entry->second.names.front();

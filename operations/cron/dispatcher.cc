@@ -72,12 +72,10 @@ std::optional<int64_t> Dispatcher::absentSince(const Job& job,
   return since;
 }
 
-// After a reboot, a database is still starting when its dump is made up. The run waits for the
-// health check, but not so long that it would be missed.
-bool Dispatcher::awaitsHealth(const Job& job, int64_t time, int64_t now) const {
+bool Dispatcher::awaitsContainer(const Job& job, int64_t time, int64_t now) const {
   const auto containers = jobs_.containersOf(job);
-  return !containers.empty() && containers.front()->second.health == "starting" &&
-         canWait(job.asked, time, now);
+  return !containers.empty() &&
+         awaitsHealth(job.asked, containers.front()->second.health, time, now);
 }
 
 Clock Dispatcher::advance(Clock clock, int64_t now, std::vector<Run>& missed) {
@@ -113,7 +111,7 @@ Clock Dispatcher::advance(Clock clock, int64_t now, std::vector<Run>& missed) {
                                     : "its node or engine was away, or the cluster had no quorum"));
       return true;
     }
-    if (job->isCommand() && each.node.empty() && !awaitsHealth(*job, each.time, now)) {
+    if (job->isCommand() && each.node.empty() && !awaitsContainer(*job, each.time, now)) {
       each.node = commands_.nodeFor(*job, tried == tried_.end() ? "" : tried->second.node);
       fresh_.insert(run.id);
     }

@@ -22,7 +22,7 @@ class Dispatcher {
  private:
   base::Task<> reconcile();
   // Returns the clock as it should be, and adds the runs that will never start to `missed`.
-  bool awaitsHealth(const Job& job, int64_t time, int64_t now) const;
+  bool awaitsContainer(const Job& job, int64_t time, int64_t now) const;
   Clock advance(Clock clock, int64_t now, std::vector<Run>& missed);
   std::map<std::string, int64_t> absentNodes(const Clock& clock) const;
   std::optional<int64_t> absentSince(const Job& job,
