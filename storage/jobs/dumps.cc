@@ -6,6 +6,7 @@
 #include "storage/jobs/label_sources.h"
 #include "storage/jobs/repositories.h"
 #include "storage/jobs/volume_access.h"
+#include "storage/jobs/writers.h"
 #include "storage/model/dump.h"
 #include "storage/replication/frame.h"
 
@@ -127,11 +128,7 @@ bool isDatabaseStarting(const Site& site, const Volume& dump) {
 }
 
 base::Task<> holdDumps(Site& site, std::vector<Volume> volumes, base::KeyedLock::Guard& held) {
-  std::erase_if(volumes, [](const Volume& each) {
-    return each.policy.consistency != labels::Consistency::stop;
-  });
-  if (volumes.empty()) co_return;
-  const std::vector<User> writers = co_await writersOf(site, std::move(volumes));
+  const std::vector<User> writers = co_await writersToStop(site, std::move(volumes));
   std::vector<std::string> dumps;
   for (const User& each : writers) {
     if (each.labels.contains(labels::dumpLabel))

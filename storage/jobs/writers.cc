@@ -53,12 +53,17 @@ labels::Consistency strictestConsistency(const std::vector<Volume>& volumes) {
   return none;
 }
 
-base::Task<> awaitCommands(Site& site, std::vector<Volume> volumes, milliseconds limit) {
+base::Task<std::vector<User>> writersToStop(Site& site, std::vector<Volume> volumes) {
   std::erase_if(volumes, [](const Volume& each) {
     return each.policy.consistency != labels::Consistency::stop;
   });
-  if (volumes.empty() || !site.runsCommand) co_return;
-  const std::vector<User> writers = co_await writersOf(site, std::move(volumes));
+  if (volumes.empty()) co_return std::vector<User>();
+  co_return co_await writersOf(site, std::move(volumes));
+}
+
+base::Task<> awaitCommands(Site& site, std::vector<Volume> volumes, milliseconds limit) {
+  if (!site.runsCommand) co_return;
+  const std::vector<User> writers = co_await writersToStop(site, std::move(volumes));
   const base::Time until = site.context.loop.now() + limit;
   while (site.context.loop.now() < until &&
          std::ranges::any_of(writers, site.runsCommand, &User::id))

@@ -45,6 +45,8 @@ class Writers {
   catalog::Controller controller_;
 };
 
+// Returns the containers that a snapshot of these volumes stops.
+base::Task<std::vector<User>> writersToStop(Site& site, std::vector<Volume> volumes);
 // Waits, for at most `limit`, until no scheduled command runs in a container that a snapshot of
 // these volumes stops.
 base::Task<> awaitCommands(Site& site, std::vector<Volume> volumes, milliseconds limit);
