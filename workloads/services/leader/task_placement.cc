@@ -1,10 +1,11 @@
 #include "workloads/services/leader/task_placement.h"
 
 #include <algorithm>
+#include <functional>
 
 #include "base/fault.h"
-#include "docker/mount_source.h"
 #include "workloads/services/leader/volume_groups.h"
+#include "workloads/services/plan/run_ties.h"
 #include "workloads/services/plan/unplaced.h"
 #include "workloads/services/spec/constraint.h"
 #include "workloads/services/spec/shared_directory.h"
@@ -50,23 +51,49 @@ std::string nodeOfService(const Service& service, const TaskBook& tasks, const V
   return homes.bindHomeOf(service, first, volumesOf(service, first));
 }
 
-// Returns the node on which the service writes to the directory, or an empty string. Replicas on
-// several nodes have it on shared storage.
-std::string nodeOfWriter(const Service& service, const std::string& directory,
-                         const TaskBook& tasks, const VolumeHomes& homes) {
+DirectoryUser directoryUserOf(const Service& service, const TaskBook& tasks,
+                              const VolumeHomes& homes) {
+  DirectoryUser user{service.asked.name, DirectoryUser::Kind::service,
+                     hostDirectoriesOf(service.spec), nodeOfService(service, tasks, homes)};
+  if (isJob(service.asked.mode)) user.kind = DirectoryUser::Kind::step;
+  if (service.asked.isScheduled) user.kind = DirectoryUser::Kind::scheduled;
   Task slot;
   slot.slot = 1;
-  const TaskVolumes volumes = volumesOf(service, slot);
-  if (std::ranges::none_of(volumes.boundData, [&directory](const std::string& each) {
-        return docker::isWithin(each, directory) || docker::isWithin(directory, each);
-      }))
-    return {};
-  std::string node = nodeOfService(service, tasks, homes);
+  const TaskVolumes volumes = homes.localVolumesOf(service, slot);
+  user.isPinned = !volumes.single.empty() || !service.asked.constraints.empty();
+  user.constraints = service.asked.constraints;
+  if (isGlobal(service.asked.mode)) user.node.clear();
+  // Replicas on several nodes have their directories on shared storage.
   for (; service.asked.replicas > 1 && slot.slot <= service.asked.replicas; slot.slot++) {
     const std::string home = homes.bindHomeOf(service, slot, volumes);
-    if (!home.empty() && home != node) return {};
+    if (!home.empty() && home != user.node) user.node.clear();
   }
-  return node;
+  return user;
+}
+
+bool sharesVolume(const Service& service, const std::vector<const Service*>& others) {
+  const std::set<std::string> own = namedVolumesOf(service);
+  return std::ranges::any_of(others, [&own](const Service* other) {
+    const std::set<std::string> theirs = namedVolumesOf(*other);
+    return std::ranges::find_first_of(own, theirs) != own.end();
+  });
+}
+
+// Of a node that is down or starting, only the name and the ID are sure to be known.
+bool namesNode(const labels::Rule& rule) {
+  return rule.field == "node.name" || rule.field == "node.id";
+}
+
+labels::Policy withConstraints(labels::Policy policy, const std::vector<std::string>& constraints) {
+  for (const std::string& each : constraints)
+    policy.constraints.push_back(readConstraint(each).rule);
+  return policy;
+}
+
+std::vector<DirectoryWriter> onNodes(std::vector<DirectoryWriter> writers,
+                                     const std::set<std::string>& nodes) {
+  std::erase_if(writers, [&nodes](const auto& each) { return !nodes.contains(each.node); });
+  return writers;
 }
 
 }  // namespace
@@ -85,8 +112,8 @@ TaskPlacement::Choice TaskPlacement::choose(const Service& service, const Task& 
     previous = nullptr;
   const std::string home = previous ? previous->node : homes_.bindHomeOf(service, task, volumes);
   if (task.node.empty() && service.asked.isScheduled && volumes.hasBinds) {
-    const bool hasOwnHome = choice.node.empty() && !volumes.boundData.empty();
-    const Choice bound = chooseForRun(service, task, policy, hasOwnHome ? home : "");
+    const Choice bound =
+        chooseForRun(service, task, policy, volumes.boundData.empty() ? "" : home, choice.node);
     if (!choice.node.empty() && !bound.node.empty() && bound.node != choice.node)
       return {"", "the job's volumes are on node " + homes_.nameOf(choice.node) +
                       ", and its bind mount is on node " + homes_.nameOf(bound.node) +
@@ -121,28 +148,50 @@ TaskPlacement::Choice TaskPlacement::choose(const Service& service, const Task& 
 // succeed with the wrong directory, and stay there. Returns neither a node nor a reason if it is
 // tied to no node that its constraints allow.
 TaskPlacement::Choice TaskPlacement::chooseForRun(const Service& service, const Task& task,
-                                                  const labels::Policy& policy,
-                                                  const std::string& home) {
-  std::vector<std::string> nodes;
-  for (const Service* other : servicesSharingDirectory(service, directory_)) {
-    if (service.asked.replicas == 1 && !other->asked.isScheduled)
-      nodes.push_back(
-          nodeOfWriter(*other, sharedDirectory(service.spec, other->spec), tasks_, homes_));
+                                                  labels::Policy policy, const std::string& home,
+                                                  const std::string& volumeHome) {
+  const std::vector<const Service*> siblings = siblingsOf(service, directory_);
+  std::vector<DirectoryUser> users;
+  users.reserve(siblings.size());
+  for (const Service* each : siblings) users.push_back(directoryUserOf(*each, tasks_, homes_));
+  RunTies ties = runTiesOf(hostDirectoriesOf(service.spec), users);
+  labels::Policy own = withConstraints({}, service.asked.constraints);
+  const std::set<std::string> allowed = scheduler_.fitting(own).keeping;
+  std::erase_if(own.constraints, std::not_fn(namesNode));
+  const std::set<std::string> named = scheduler_.fitting(own).keeping;
+  if (!std::ranges::all_of(own.constraints, labels::isNegative)) ties.constraints.clear();
+  policy = withConstraints(std::move(policy), ties.constraints);
+
+  std::vector<DirectoryWriter> writers = onNodes(ties.sources, named);
+  // Jobs that save different volumes to one path each have that directory on their own node.
+  if (writers.empty() && !sharesVolume(service, siblings))
+    writers = onNodes(ties.fixedPeers, allowed);
+  const auto apart =
+      std::ranges::adjacent_find(writers, std::not_equal_to(), &DirectoryWriter::node);
+  if (apart != writers.end()) {
+    const auto describe = [this](const DirectoryWriter& each) {
+      return each.service + " writes " + each.directory + " on node " + homes_.nameOf(each.node);
+    };
+    return {"", "the job's directories are on different nodes: " + describe(apart[0]) + ", and " +
+                    describe(apart[1]) +
+                    "; run them on one node, or give the job a constraint on node.hostname"};
   }
-  nodes.push_back(home);
-  // Of a node that is down or starting, only the name and the ID are sure to be known.
-  labels::Policy named;
-  for (const std::string& each : service.asked.constraints) {
-    if (each.find("node.hostname") != each.npos || each.find("node.id") != each.npos)
-      named.constraints.push_back(readConstraint(each).rule);
+
+  std::string node = writers.empty() ? "" : writers.front().node;
+  if (node.empty() && volumeHome.empty()) {
+    writers = onNodes(ties.freePeers, allowed);
+    if (!writers.empty()) node = writers.front().node;
+    if (named.contains(home)) node = home;
+    if (!ties.constraints.empty() &&
+        !scheduler_.fitting(withConstraints({}, ties.constraints)).keeping.contains(node))
+      return chooseAnyNode(service, task, policy, true);
   }
-  const std::set<std::string> allowed = scheduler_.fitting(named).keeping;
-  const auto node = std::ranges::find_first_of(nodes, allowed);
-  if (node == nodes.end()) return {};
-  const scheduler::Placement placement = placeOn(service, task, policy, *node);
-  if (!placement.candidates.empty()) return {*node};
-  return {"", "waiting for node " + homes_.nameOf(*node) + ", which has the job's bind mount and " +
-                  obstacleOn(*node, placement)};
+  if (node.empty() && !ties.constraints.empty()) node = volumeHome;
+  if (node.empty()) return {};
+  const scheduler::Placement placement = placeOn(service, task, policy, node);
+  if (!placement.candidates.empty()) return {node};
+  return {"", "waiting for node " + homes_.nameOf(node) + ", which has the job's bind mount and " +
+                  obstacleOn(node, placement)};
 }
 
 // Returns neither a node nor a reason if the task has to move.
@@ -254,8 +303,7 @@ std::string TaskPlacement::chooseBySharedDirectory(const Service& service, const
   const size_t ownConstraints = policy.constraints.size();
   for (const Service* other : servicesSharingDirectory(service, directory_)) {
     if (node.empty()) node = nodeOfService(*other, tasks_, homes_);
-    for (const std::string& each : other->asked.constraints)
-      policy.constraints.push_back(readConstraint(each).rule);
+    policy = withConstraints(std::move(policy), other->asked.constraints);
   }
   if (node.empty() && policy.constraints.size() == ownConstraints) return {};
   for (const scheduler::Candidate& each : placeOn(service, task, policy, node).candidates) {
@@ -274,8 +322,7 @@ TaskPlacement::Choice TaskPlacement::chooseForGroup(const Service& service, cons
     if (node.empty()) node = homes_.find(each, nullptr, assignedNode(each)).node;
   }
   if (node.empty() && group.constraints.empty() && group.bindHome.empty()) return {};
-  for (const std::string& each : group.constraints)
-    policy.constraints.push_back(readConstraint(each).rule);
+  policy = withConstraints(std::move(policy), group.constraints);
   if (node.empty() && !placeOn(service, task, policy, group.bindHome).candidates.empty())
     node = group.bindHome;
   for (const scheduler::Candidate& each : placeOn(service, task, policy, node).candidates) {

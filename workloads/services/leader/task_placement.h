@@ -44,8 +44,8 @@ class TaskPlacement {
                         const std::string& error);
 
  private:
-  Choice chooseForRun(const Service& service, const Task& task, const labels::Policy& policy,
-                      const std::string& home);
+  Choice chooseForRun(const Service& service, const Task& task, labels::Policy policy,
+                      const std::string& home, const std::string& volumeHome);
   Choice choosePrevious(const Service& service, const Task& task, const labels::Policy& policy,
                         const std::string& node, bool isInUse);
   Choice chooseAnyNode(const Service& service, const Task& task, const labels::Policy& policy,

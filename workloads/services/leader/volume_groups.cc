@@ -8,7 +8,6 @@
 #include "workloads/services/spec/spec_json.h"
 
 namespace services {
-namespace {
 
 std::vector<const Service*> siblingsOf(const Service& service, const ServiceDirectory& directory) {
   const rapidjson::Document spec = base::parseJson(service.spec);
@@ -20,8 +19,6 @@ std::vector<const Service*> siblingsOf(const Service& service, const ServiceDire
   }
   return siblings;
 }
-
-}  // namespace
 
 VolumeGroup volumeGroupOf(const Service& service, std::vector<std::string> volumes,
                           const ServiceDirectory& directory, const VolumeHomes& homes) {

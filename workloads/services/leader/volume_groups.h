@@ -10,6 +10,9 @@
 
 namespace services {
 
+// Returns the other services of its stack.
+std::vector<const Service*> siblingsOf(const Service& service, const ServiceDirectory& directory);
+
 struct VolumeGroup {
   std::vector<std::string> volumes;
   std::vector<std::string> constraints;  // of the other services

@@ -1,29 +1,30 @@
 #include "workloads/services/spec/shared_directory.h"
 
-#include <map>
-
 #include "docker/mount_source.h"
 #include "workloads/services/spec/mount_options.h"
 
 namespace services {
 namespace {
 
-// A value is true if the service can write to the directory.
-std::map<std::string, bool> hostDirectoriesOf(const std::string& text) {
+bool runsOnEveryNode(const std::string& spec) {
+  const rapidjson::Document json = base::parseJson(spec);
+  return base::child(part(json, "Mode"), "Global").IsObject();
+}
+
+}  // namespace
+
+std::map<std::string, bool> hostDirectoriesOf(const std::string& spec) {
   std::map<std::string, bool> directories;
-  if (text.find("bind") == std::string::npos) return directories;
-  const rapidjson::Document spec = base::parseJson(text);
-  if (base::child(part(spec, "Mode"), "Global").IsObject()) return directories;
+  if (spec.find("bind") == std::string::npos) return directories;
+  const rapidjson::Document json = base::parseJson(spec);
   for (const rapidjson::Value& mount :
-       base::elements(part(part(spec, "TaskTemplate"), "ContainerSpec"), "Mounts")) {
+       base::elements(part(part(json, "TaskTemplate"), "ContainerSpec"), "Mounts")) {
     const std::string source = docker::cleanSource(hostPathOf(mount));
     if (source.starts_with('/') && docker::isDataSource(source) && !docker::isSystemPath(source))
       directories[source] |= !base::isTrue(mount, "ReadOnly");
   }
   return directories;
 }
-
-}  // namespace
 
 std::string sharedDirectory(const std::string& spec, const std::string& other) {
   const std::map<std::string, bool> own = hostDirectoriesOf(spec);
@@ -32,7 +33,7 @@ std::string sharedDirectory(const std::string& spec, const std::string& other) {
     for (const auto& [path, isWrittenHere] : own) {
       if ((isWrittenHere || isWrittenThere) &&
           (docker::isWithin(path, theirs) || docker::isWithin(theirs, path)))
-        return path;
+        return runsOnEveryNode(spec) || runsOnEveryNode(other) ? "" : path;
     }
   }
   return {};
