@@ -145,6 +145,8 @@ std::optional<Run> ServiceRuns::activeRunOf(const Job& job) const {
 bool ServiceRuns::isUnderWay(const services::Task* task) const {
   const auto* entry =
       task->container.empty() ? nullptr : context_.index.find(task->container).entry;
+  // After a restart of droverd, a task is ready until the leader has inspected its container.
+  if (entry && entry->second.state == "exited") return false;
   return isLive(*task) &&
          (task->state != services::State::running || (entry && entry->second.running));
 }
@@ -223,7 +225,14 @@ void ServiceRuns::reconcile() {
     const services::Service& service = *services_.service(job.service).object;
     const std::vector<const services::Task*> tasks = currentTasks(service);
     TaskOutcome outcome = outcomeOf(service, tasks);
-    const bool isIncomplete = (outcome.lacksTask || tasks.empty()) && mayFindTasks(run->id);
+    // A node that has just started can finish a task before its records have arrived.
+    const bool lacksRecord =
+        outcome.hasEnded && std::ranges::any_of(tasks, [this](const auto* each) {
+          return each->state == services::State::complete &&
+                 !context_.index.find(each->container).entry;
+        });
+    const bool isIncomplete =
+        (outcome.lacksTask || lacksRecord || tasks.empty()) && mayFindTasks(run->id);
     if (isIncomplete) outcome.hasEnded = false;
     if (outcome.hasEnded && outcome.failed) {
       const std::string& error = outcome.failed->error;
