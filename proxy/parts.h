@@ -56,6 +56,9 @@ struct Parts : Foundation {
         nodeAddress(context, daemon, options.kernel, overlay.dataPath, options.agent.stateDir) {
     pools.setDns([this] { return pools::Dns{zones.longestTtl(), zones.failingZone()}; });
     storage.site.runsCommand = [this](const std::string& id) { return cron.commands.runsIn(id); };
+    cron.commands.isStopping = [this](const std::string& id) {
+      return storage.operations.writers.isDueToStop(id);
+    };
   }
   ~Parts() {
     context.feed.close();

@@ -136,6 +136,7 @@ std::vector<std::string> CommandRuns::startHere(std::vector<Run> runs) {
     }
     for (const auto* entry : jobs_.containersOf(*job)) {
       if (entry->second.owner != self->id || !run.containerId.empty()) continue;
+      if (isStopping && isStopping(entry->first)) continue;
       // After a reboot, the leader may have chosen this node by its earlier records.
       if (run.scheduledAt != 0 &&
           awaitsHealth(job->asked, entry->second.health, run.scheduledAt / 1000, base::unixTime()))

@@ -35,6 +35,9 @@ class CommandRuns {
   const std::string* outputOf(const std::string& job, const std::string& run) const;
   bool runsIn(const std::string& container) const;
 
+  // Whether a snapshot is about to stop this container, so that a run must wait. May be null.
+  std::function<bool(const std::string& container)> isStopping;
+
  private:
   struct Active {
     Run run;

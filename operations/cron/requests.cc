@@ -194,7 +194,8 @@ base::Task<api::CronRun> Requests::runNow(const catalog::ApiRequest& request) {
   if (!started.isKnown)
     throw base::ApiError(503, "cannot start job " + job.name + ": " + started.error);
   if (started.taken.empty())
-    throw base::ApiError(409, "job " + job.name + " has no running container");
+    throw base::ApiError(
+        409, "job " + job.name + " has no running container, or a snapshot is stopping it");
   co_return shownRun(run);
 }
 

@@ -152,10 +152,12 @@ base::Task<std::string> Snapshots::take(std::vector<Volume> volumes, Snapshot ki
 }
 
 // No part runs a hook or stops a container while another one waits here for a dump.
-base::Task<> Snapshots::lock(std::vector<std::string> ids, base::KeyedLock::Guard& repositories,
-                             base::KeyedLock::Guard& dumps, base::KeyedLock::Guard& files) {
+base::Task<> Snapshots::lock(std::vector<std::string> ids, Progress progress,
+                             base::KeyedLock::Guard& repositories, base::KeyedLock::Guard& dumps,
+                             base::KeyedLock::Guard& files) {
+  // A restore, which ends the command, must not find the locks taken meanwhile.
+  co_await awaitCommands(site_, groupsOf(ids), std::move(progress));
   repositories = co_await site_.locks.acquire(snapshotLock, ids);
-  co_await awaitCommands(site_, groupsOf(ids), std::chrono::hours(1));
   co_await holdDumps(site_, groupsOf(ids), dumps);
   files = co_await site_.locks.acquire(captureLock, idsOf(groupsOf(ids)));
 }
@@ -168,7 +170,7 @@ base::Task<> Snapshots::takePart(Progress progress, Party& party, std::string re
                std::move(progress)};
   part.snapshot.with = base::texts(json, "Group");
   base::KeyedLock::Guard repositories, dumps, files;
-  co_await party.inTurn(lock(part.ids, repositories, dumps, files));
+  co_await party.inTurn(lock(part.ids, part.progress, repositories, dumps, files));
   part.group = capturableGroups(part.ids);
   if (part.group.front().isDump()) {
     part.snapshot.timeMs = base::unixTime<milliseconds>();
@@ -291,7 +293,7 @@ base::Task<std::string> Snapshots::verify(std::string id, std::string dataSubset
                                           Progress progress) {
   const std::vector<std::string> ids{id};
   base::KeyedLock::Guard repositories, dumps, files;
-  co_await lock(ids, repositories, dumps, files);
+  co_await lock(ids, progress, repositories, dumps, files);
   SyncRound round(site_, progress);
   co_await syncLocked(round, capturableGroups(ids), true);
   files.release();

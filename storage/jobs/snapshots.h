@@ -57,8 +57,9 @@ class Snapshots {
   base::Task<> syncLocked(SyncRound& round, std::vector<Volume> group, bool verifies);
   base::Task<> syncOnce(SyncRound& round, std::vector<Volume> group, bool verifies);
   base::Task<> takePart(Progress progress, Party& party, std::string request);
-  base::Task<> lock(std::vector<std::string> ids, base::KeyedLock::Guard& repositories,
-                    base::KeyedLock::Guard& dumps, base::KeyedLock::Guard& files);
+  base::Task<> lock(std::vector<std::string> ids, Progress progress,
+                    base::KeyedLock::Guard& repositories, base::KeyedLock::Guard& dumps,
+                    base::KeyedLock::Guard& files);
   base::Task<> capture(Capture& capture, Party& party);
   base::Task<> saveDirectly(Capture& capture, const SyncRound& round, std::vector<Volume> volumes);
   base::Task<> startSavings(Capture& capture, SyncRound& round);

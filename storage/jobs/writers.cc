@@ -61,10 +61,13 @@ base::Task<std::vector<User>> writersToStop(Site& site, std::vector<Volume> volu
   co_return co_await writersOf(site, std::move(volumes));
 }
 
-base::Task<> awaitCommands(Site& site, std::vector<Volume> volumes, milliseconds limit) {
+base::Task<> awaitCommands(Site& site, std::vector<Volume> volumes, Progress progress) {
   if (!site.runsCommand) co_return;
   const std::vector<User> writers = co_await writersToStop(site, std::move(volumes));
-  const base::Time until = site.context.loop.now() + limit;
+  const auto busy = std::ranges::find_if(writers, site.runsCommand, &User::id);
+  if (busy != writers.end() && progress)
+    progress("Waiting for the scheduled command in container " + busy->name);
+  const base::Time until = site.context.loop.now() + std::chrono::hours(1);
   while (site.context.loop.now() < until &&
          std::ranges::any_of(writers, site.runsCommand, &User::id))
     co_await base::sleepFor(site.context.loop, milliseconds(250));
@@ -78,8 +81,13 @@ Writers::Writers(Site& site)
           [this] { return reconcile(); }) {}
 
 base::Task<milliseconds> Writers::hold(Hold hold, Party& party) {
+  const std::vector<User> writers = co_await writersToStop(site_, hold.volumes);
+  for (const User& each : writers) dueToStop_.insert(each.id);
+  const base::ScopeGuard allowCommands([&] {
+    for (const User& each : writers) dueToStop_.erase(dueToStop_.find(each.id));
+  });
   // A command can have started during the sync that precedes this.
-  co_await awaitCommands(site_, hold.volumes, std::chrono::minutes(5));
+  co_await awaitCommands(site_, hold.volumes, nullptr);
   // No part stops a container before all are ready.
   co_await party.meet();
   if (strictestConsistency(hold.volumes) != labels::Consistency::stop)

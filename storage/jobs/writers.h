@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "storage/jobs/users.h"
+#include "storage/worker/transfer.h"
 
 namespace storage {
 
@@ -31,6 +32,7 @@ class Writers {
 
   // Whether no container may start, because it would write during a capture.
   bool isStopping(const std::string& volume) const { return stopping_.contains(volume); }
+  bool isDueToStop(const std::string& container) const { return dueToStop_.contains(container); }
 
  private:
   base::Task<milliseconds> captureTogether(Hold hold, Party& party);
@@ -40,16 +42,17 @@ class Writers {
   base::Task<> reconcile();
 
   Site& site_;
-  std::multiset<std::string> stopping_;  // names of volumes
-  std::set<std::string> markers_;        // of stops that are under way
+  std::multiset<std::string> stopping_;   // names of volumes
+  std::multiset<std::string> dueToStop_;  // IDs of containers
+  std::set<std::string> markers_;         // of stops that are under way
   catalog::Controller controller_;
 };
 
 // Returns the containers that a snapshot of these volumes stops.
 base::Task<std::vector<User>> writersToStop(Site& site, std::vector<Volume> volumes);
-// Waits, for at most `limit`, until no scheduled command runs in a container that a snapshot of
+// Waits, for at most an hour, until no scheduled command runs in a container that a snapshot of
 // these volumes stops.
-base::Task<> awaitCommands(Site& site, std::vector<Volume> volumes, milliseconds limit);
+base::Task<> awaitCommands(Site& site, std::vector<Volume> volumes, Progress progress);
 
 labels::Consistency strictestConsistency(const std::vector<Volume>& volumes);
 

@@ -2,6 +2,7 @@
 
 import json
 import time
+from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 
@@ -616,3 +617,83 @@ def test_a_run_waits_if_its_volume_and_its_directory_are_apart_and_ends_with_its
     eventually(lambda: "its bind mount is on node" in history(site, "shop_job")[-1]["Error"], "the task waits")
     site.drover("stack", "stop", "shop")
     await_runs(site, "shop_job", "skipped")
+
+
+def stack_service(site, name, root, mounts, node=None, scheduled=True):
+    """Creates a service of the stack shop that mounts directories below root. A job prints the name of its node."""
+    options = [f"--constraint=node.hostname=={node.name}"] if node else []
+    for each in mounts.split():
+        directory, _, mode = each.partition(":")
+        (root / directory).mkdir(exist_ok=True)
+        options.append(f"--mount=type=bind,src={root / directory},dst=/{directory},readonly={int(mode == 'ro')}")
+    if scheduled:
+        options += ["--mode=replicated-job", "--env=NODE={{.Node.Hostname}}", *labels({"cron.schedule": "off"})]
+    site.docker(*SERVICE, "--label=com.docker.stack.namespace=shop", f"--name=shop_{name}", *options,
+                "busybox", "sh", "-c", "echo $NODE" if scheduled else "sleep 1d")  # fmt: skip
+
+
+def await_wait(site, job, reason):
+    site.drover("cron", "run", "--detach", job)
+    eventually(lambda: reason in history(site, job)[-1]["Error"], lambda: history(site, job))
+
+
+@pytest.mark.parametrize("mount", ["dumps:ro", "dumps"])
+def test_a_job_service_follows_the_job_that_writes_its_directory(site, tmp_path, mount):
+    site.broken = True
+    stack_service(site, "offsite", tmp_path, mount)
+    first = site.drover("cron", "run", "shop_offsite")
+    home = next(node for node in site.nodes if node.name != first)
+    stack_service(site, "dump", tmp_path, "dumps", home)
+    assert site.drover("cron", "run", "shop_dump") == site.drover("cron", "run", "shop_offsite") == home.name
+    site.docker("node", "update", "--availability=pause", home.name)
+    await_wait(site, "shop_offsite", f"waiting for node {home.name}")
+
+
+def test_a_job_service_waits_while_the_writers_of_its_directories_are_apart(site, tmp_path):
+    first, second = site.nodes[1:]
+    stack_service(site, "db", tmp_path, "backups:ro db", first, scheduled=False)
+    stack_service(site, "backup", tmp_path, "backups db:ro uploads:ro")
+    assert site.drover("cron", "run", "shop_backup") == first.name
+    stack_service(site, "web", tmp_path, "uploads", second, scheduled=False)
+    await_wait(site, "shop_backup", "directories are on different nodes")
+    site.docker("service", "update", "--quiet", f"--constraint-rm=node.hostname=={first.name}",
+                f"--constraint-add=node.hostname=={second.name}", "shop_db", timeout=120)  # fmt: skip
+    assert await_runs(site, "shop_backup", "succeeded", 2)[-1]["Node"] == second.name
+
+
+def test_jobs_that_save_different_volumes_to_one_path_stay_with_their_volumes(site, tmp_path):
+    create = (*SERVICE, "--label=com.docker.stack.namespace=shop")
+    for number, node in enumerate(site.nodes[1:]):
+        volume = f"--mount=type=volume,src=db{number},dst=/db"
+        site.docker(*create, f"--name=shop_db{number}", volume, f"--constraint=node.hostname=={node.name}",
+                    "busybox", "sleep", "1d")  # fmt: skip
+        site.docker(*create, f"--name=shop_dump{number}", "--mode=replicated-job", *labels({"cron.schedule": "off"}),
+                    volume, f"--mount=type=bind,src={tmp_path},dst=/out", "busybox", "true")  # fmt: skip
+        site.drover("cron", "run", f"shop_dump{number}")
+    site.drover("cron", "run", "shop_dump0")
+
+
+def test_a_job_service_follows_a_global_writer(site, tmp_path):
+    stack_service(site, "backup", tmp_path, "data:ro")
+    first = site.drover("cron", "run", "shop_backup")
+    home = next(node for node in site.nodes if node.name != first)
+    site.docker(*SERVICE, "--label=com.docker.stack.namespace=shop", "--name=shop_app", "--mode=global",
+                f"--mount=type=bind,src={tmp_path}/data,dst=/data", f"--constraint=node.hostname=={home.name}",
+                "busybox", "sleep", "1d")  # fmt: skip
+    assert site.drover("cron", "run", "shop_backup") == home.name
+
+
+def test_no_command_starts_in_a_container_that_a_snapshot_is_about_to_stop(site):
+    """The snapshot stops the worker first, which takes until the test lets it end."""
+    policy = ("--volume=notes:/data", *labels({"snapshot.consistency": "stop", "snapshot.schedule": "off"}))
+    name = container(site, {"schedule": "off", "command": "true"}, *policy)
+    script = "trap 'touch /data/stopping; until [ -e /data/go ]; do sleep 0.1; done; exit' TERM; sleep 1d & wait"
+    site.docker("run", "-d", "--stop-timeout=120", *policy, "busybox", "sh", "-c", script)
+    with ThreadPoolExecutor() as pool:
+        snapshot = pool.submit(site.drover, "volume", "snapshot", "notes")
+        eventually(lambda: site.via.cli("exec", name, "ls", "/data/stopping").returncode == 0, "the worker stops")
+        refusal = plugin.run(site.via, "cron", "run", name, status=None)[1]
+        site.docker("exec", name, "touch", "/data/go")
+        snapshot.result()
+    assert "a snapshot is stopping" in refusal
+    site.drover("cron", "run", name)
