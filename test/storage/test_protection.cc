@@ -92,6 +92,8 @@ Test(storage_protection, a_drill_reaches_no_data_socket_or_network_of_the_origin
               {"Type":"bind","Source":"/srv/uploads","Destination":"/uploads","RW":true},
               {"Type":"bind","Source":"/var/run/docker.sock","Destination":"/docker.sock"},
               {"Type":"bind","Source":"/run/postgresql","Destination":"/run/postgresql"},
+              {"Type":"bind","Source":"/srv/sock","Destination":"/var/run/mysqld"},
+              {"Type":"bind","Source":"/srv/password","Destination":"/run/secrets/b"},
               {"Type":"bind","Source":"/run/drover/tasks/1/0","Destination":"/run/secrets/a"}]})");
   const rapidjson::Document copy =
       base::parseJson(drillContainerBody(original, {{"data", "scratch"}}));
@@ -99,7 +101,7 @@ Test(storage_protection, a_drill_reaches_no_data_socket_or_network_of_the_origin
   std::string sources;
   for (const rapidjson::Value& each : base::elements(host, "Mounts"))
     sources.append(base::text(each, "Source")).append(" ");
-  cr_expect(sources == "scratch /run/drover/tasks/1/0 ", "%s", sources.c_str());
+  cr_expect(sources == "scratch /srv/password /run/drover/tasks/1/0 ", "%s", sources.c_str());
   cr_expect(base::text(host, "NetworkMode") == "none" && base::number(host, "ShmSize") == 5);
   cr_expect(!base::member(host, "Privileged") && !base::member(host, "PidMode") &&
             !base::member(copy, "Labels"));
