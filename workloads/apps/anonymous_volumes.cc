@@ -23,23 +23,34 @@ struct AnonymousUser {
   std::string container, inspection;
 };
 
-// Returns the inspection of a task's container that has an anonymous volume, if there is one.
-base::Task<AnonymousUser> inspectAnonymousUser(Site site, const services::Service* service) {
-  if (!service) co_return AnonymousUser();
-  for (const auto& [id, task] : site.services.directory.tasksOf(service->id)) {
+// Returns a running task's container that has an anonymous volume. With `orEnded`, that of the
+// newest task that has ended takes its place if there is none.
+AnonymousUser findAnonymousUser(const Site& site, const services::Service& service, bool orEnded) {
+  AnonymousUser ended;
+  services::Instant newest{};
+  for (const auto& [id, task] : site.services.directory.tasksOf(service.id)) {
     const catalog::ContainerIndex::Entry* entry =
-        task.state == services::State::running ? site.context.index.find(task.container).entry
-                                               : nullptr;
+        task.container.empty() ? nullptr : site.context.index.find(task.container).entry;
     if (!entry || std::ranges::none_of(entry->second.volumes, isAnonymousName)) continue;
     const std::optional<cluster::Node> node = site.context.locator.node(entry->second.owner);
     if (!node || !node->up) continue;
-    AnonymousUser user{*node, task.container, ""};
-    const catalog::NodeReply reply =
-        co_await site.context.nodeClient.inspect(*node, user.container);
-    if (reply.done) user.inspection = reply.body;
-    co_return user;
+    if (task.state == services::State::running) return {*node, task.container, ""};
+    if (!orEnded || !services::isOver(task.state) || task.created < newest) continue;
+    ended = {*node, task.container, ""};
+    newest = task.created;
   }
-  co_return AnonymousUser();
+  return ended;
+}
+
+base::Task<AnonymousUser> inspectAnonymousUser(Site site, const services::Service* service,
+                                               bool orEnded) {
+  AnonymousUser user;
+  if (service) user = findAnonymousUser(site, *service, orEnded);
+  if (user.container.empty()) co_return user;
+  const catalog::NodeReply reply =
+      co_await site.context.nodeClient.inspect(user.node, user.container);
+  if (reply.done) user.inspection = reply.body;
+  co_return user;
 }
 
 // Returns the paths in a mount at which PostgreSQL, MySQL, MariaDB or MongoDB keep a small file.
@@ -82,8 +93,9 @@ struct AnonymousVolume {
 };
 
 base::Task<std::vector<AnonymousVolume>> anonymousVolumesOf(Site site,
-                                                            const services::Service* service) {
-  const AnonymousUser user = co_await inspectAnonymousUser(site, service);
+                                                            const services::Service* service,
+                                                            bool orEnded) {
+  const AnonymousUser user = co_await inspectAnonymousUser(site, service, orEnded);
   const JsonEdit running(user.inspection);
   std::vector<AnonymousVolume> volumes;
   for (const Json& each : base::elements(running["Mounts"])) {
@@ -112,7 +124,7 @@ base::Task<> warnOfAnonymousVolumes(Site site, const Stacks& stacks, const Stack
     const std::string text =
         wanted.services.contains(change.name) ? wanted.services.at(change.name) : "";
     const std::vector<AnonymousVolume> volumes =
-        co_await anonymousVolumesOf(site, stacks.service(change.name));
+        co_await anonymousVolumesOf(site, stacks.service(change.name), false);
     for (const AnonymousVolume& each : volumes) {
       if (text.find(each.name) != std::string::npos) continue;
       std::string message = each.describe(change.name);
@@ -131,8 +143,11 @@ base::Task<> warnOfAnonymousVolumes(Site site, const Stacks& stacks, const Stack
 }
 
 base::Task<> refuseToStopAnonymousDatabase(Site site, const Stacks& stacks, std::string service) {
-  const std::vector<AnonymousVolume> volumes =
-      co_await anonymousVolumesOf(site, stacks.service(service));
+  const services::Service* stopped = stacks.service(service);
+  // A database that has just crashed has its only copy in the volume of its last task.
+  const bool orEnded =
+      stopped && !services::isJob(stopped->asked.mode) && stopped->asked.replicas > 0;
+  const std::vector<AnonymousVolume> volumes = co_await anonymousVolumesOf(site, stopped, orEnded);
   const auto found = std::ranges::find(volumes, true, &AnonymousVolume::hasDatabase);
   if (found != volumes.end())
     throw base::ApiError(409, found->describe(service) +
