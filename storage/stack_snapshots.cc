@@ -4,6 +4,7 @@
 #include "docker/mount_source.h"
 #include "storage/inventory.h"
 #include "storage/jobs/label_sources.h"
+#include "storage/jobs/targets.h"
 #include "storage/jobs/volume_access.h"
 #include "workloads/services/spec/spec_json.h"
 
@@ -169,6 +170,20 @@ StackSnapshots::Data StackSnapshots::dataOf(const std::string& stack, const Spec
     return true;
   });
   return data;
+}
+
+std::vector<std::string> StackSnapshots::missingTargets(const Specs& wanted) const {
+  std::vector<std::string> sentences;
+  for (const auto& [name, spec] : wanted) {
+    const rapidjson::Document json = base::parseJson(spec);
+    const rapidjson::Value& container =
+        services::part(services::part(json, "TaskTemplate"), "ContainerSpec");
+    const std::string target(
+        base::trimmed(base::text(services::part(container, "Labels"), labels::backupTargetLabel)));
+    if (const std::string why = whyNoTarget(site_, target); !why.empty())
+      sentences.push_back(("service " + name).append(": ").append(why));
+  }
+  return sentences;
 }
 
 std::vector<std::string> StackSnapshots::leftOut(const std::string& stack,

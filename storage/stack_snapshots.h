@@ -14,6 +14,7 @@ class StackSnapshots : public services::StackData {
  public:
   StackSnapshots(Site& site, Operations& operations, HomeRequests& home);
 
+  std::vector<std::string> missingTargets(const Specs& wanted) const override;
   std::vector<std::string> leftOut(const std::string& stack, const Specs& wanted) const override;
   std::vector<std::string> restoreWarnings(const std::string& stack,
                                            const services::StackSnapshot& snapshot) const override;

@@ -202,7 +202,8 @@ def test_a_rollback_with_data_does_not_delete_a_database_in_an_anonymous_volume(
     def deploy(version):
         common = {"image": "busybox", "init": True}
         services = {"app": common | {"command": ["sleep", version], "volumes": ["files:/files"]},
-                    "db": common | {"command": "sleep 1d", "volumes": ["/var/lib/postgresql/data"]}}  # fmt: skip
+                    "db": common | {"command": "sleep 1d", "volumes": ["/var/lib/postgresql/data"],
+                                    "deploy": {"restart_policy": {"delay": "1h"}}}}  # fmt: skip
         stacks.write(tmp_path / "an", {"compose.yml": json.dumps({"services": services, "volumes": {"files": {}}})})
         stacks.deploy(site.via, "an", "-c", tmp_path / "an/compose.yml", "--snapshot")
 
@@ -212,3 +213,13 @@ def test_a_rollback_with_data_does_not_delete_a_database_in_an_anonymous_volume(
     stacks.run_in(site.via, "an_db", "echo 17 >/var/lib/postgresql/data/PG_VERSION")
     assert "anonymous volume" in plugin.error(site.via, "stack", "rollback", "an", "--with-data", "--force")
     assert stacks.run_in(site.via, "an_db", "cat /var/lib/postgresql/data/PG_VERSION") == "17"
+    site.docker("kill", site.docker("ps", "--quiet", "--filter=name=an_db"))
+    eventually(lambda: "Failed" in site.docker("service", "ps", "an_db"), "the task has ended")
+    assert "anonymous volume" in plugin.error(site.via, "stack", "rollback", "an", "--with-data", "--force")
+
+
+def test_a_deploy_warns_of_a_backup_target_that_does_not_exist(site, shop, tmp_path):
+    app = {"image": "busybox", "volumes": ["files:/files"], "labels": {"io.drover.backup.target": "ofsite"}}
+    stacks.write(tmp_path / "typo", {"compose.yml": json.dumps({"services": {"app": app}, "volumes": {"files": {}}})})
+    output = stacks.deploy(site.via, "typo", "-c", tmp_path / "typo/compose.yml", "--dry-run")
+    assert "there is no backup target ofsite" in "".join(output)

@@ -144,6 +144,8 @@ base::Task<> Planner::load(const DeployRequest& request, Draft& draft) {
       !draft.stack.revisions.empty() && draft.stack.current().rollsBackOnFailure);
   draft.revision.takesSnapshots = request.takesSnapshots.value_or(
       !draft.stack.revisions.empty() && draft.stack.current().takesSnapshots);
+  std::ranges::move(site_.data.missingTargets(draft.content.specs.services),
+                    std::back_inserter(draft.plan.warnings));
   if (draft.revision.takesSnapshots)
     std::ranges::move(site_.data.leftOut(request.stack, draft.content.specs.services),
                       std::back_inserter(draft.plan.warnings));

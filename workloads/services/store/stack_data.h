@@ -27,6 +27,8 @@ class StackData {
   // that no service uses now.
   using Specs = std::map<std::string, std::string>;
 
+  // Returns a sentence for each service whose backup target does not exist.
+  virtual std::vector<std::string> missingTargets(const Specs& wanted) const = 0;
   // Returns a sentence for each piece of the stack's data that a snapshot would leave out.
   virtual std::vector<std::string> leftOut(const std::string& stack, const Specs& wanted) const = 0;
   // The same for the data that a restore of this snapshot would leave as it is, or would take from
