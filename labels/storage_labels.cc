@@ -209,7 +209,8 @@ constexpr StorageKey storageKeyTable[] = {
 
 bool excludesEverything(std::string_view pattern) {
   const bool namesHiddenFiles = pattern == ".*" || pattern.ends_with("/.*");
-  return !namesHiddenFiles && pattern.find_first_not_of("/*.") == pattern.npos;
+  const char* wildcards = pattern.find('*') == pattern.npos ? "/." : "/.*?";
+  return !namesHiddenFiles && pattern.find_first_not_of(wildcards) == pattern.npos;
 }
 
 std::span<const StorageKey> storageKeys() {
