@@ -199,8 +199,14 @@ void DirectoryAdoption::reconcile() {
                                                : "the storage labels of " + overruled +
                                                      " do not apply, because those of " +
                                                      wanted.source.name + " differ");
-    if (!wanted.container.empty() && wanted.source.differsFrom(*each))
-      chores_.run("relabel " + each->name, relabel(each->id, std::move(wanted)));
+    auto report = [this, id = each->id](const std::string& error) {
+      site_.reports.setError(id, activity::relabel, error);
+    };
+    if (!wanted.container.empty() && wanted.source.differsFrom(*each)) {
+      chores_.run("relabel " + each->name, relabel(each->id, std::move(wanted)), report);
+    } else {
+      report("");
+    }
   }
 }
 
@@ -208,7 +214,14 @@ void DirectoryAdoption::reconcile() {
 base::Task<> DirectoryAdoption::relabel(std::string id, Wanted wanted) {
   const bool isRestricted = co_await mayBeOfMember(site_, wanted.container);
   if (isRestricted) {
-    requireGrantedDirectory(site_, site_.volumes.get(id), true);
+    try {
+      requireGrantedDirectory(site_, site_.volumes.get(id), true);
+    } catch (const base::ApiError& error) {
+      throw base::ApiError(403, "the storage labels of " + wanted.source.name +
+                                    " do not apply, because a member could have created it, and " +
+                                    error.what() +
+                                    "; an admin can give it the label io.drover.protected=true");
+    }
     co_await requireUnprotectedVolume(site_, id);
   }
   co_await adoption_.relabel(std::move(id), std::move(wanted.source));

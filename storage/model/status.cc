@@ -45,8 +45,8 @@ bool isDiskFullError(std::string_view error) {
 
 std::string whyUnprotected(const Volume& volume, const VolumeStatus& status) {
   if (!volume.policyError.empty()) return volume.policyError;
-  for (const char* each :
-       {activity::targetCheck, activity::drill, activity::verification, activity::snapshot}) {
+  for (const char* each : {activity::targetCheck, activity::drill, activity::verification,
+                           activity::snapshot, activity::relabel}) {
     const auto error = status.errors.find(each);
     if (error != status.errors.end()) return error->first + " failed: " + error->second;
   }

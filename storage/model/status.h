@@ -22,6 +22,7 @@ inline constexpr const char* backup = "backup";
 inline constexpr const char* verification = "verification";
 inline constexpr const char* targetCheck = "check of the backups";
 inline constexpr const char* drill = "restore drill";
+inline constexpr const char* relabel = "change of the policy";
 }  // namespace activity
 
 // Times are seconds since 1970, and 0 means never.
