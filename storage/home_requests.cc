@@ -5,6 +5,7 @@
 #include "cluster/catalog/unprotected.h"
 #include "docker/mount_source.h"
 #include "storage/jobs/drills.h"
+#include "storage/jobs/home_check.h"
 #include "storage/jobs/lost_volumes.h"
 #include "storage/jobs/volume_access.h"
 #include "storage/new_directories.h"
@@ -59,6 +60,14 @@ void checkRequest(const Site& site, const auto& body) {
   if constexpr (requires { body.node; }) {
     if (!body.node.empty()) site.peers.resolve(body.node);
   }
+}
+
+// Any other label would override the stricter one of a container that an admin starts later.
+bool onlyStartsProtection(const labels::Labels& added) {
+  return std::ranges::all_of(added, [](const auto& each) {
+    return each.first == labels::backupTargetLabel ||
+           (each.first == labels::snapshotScheduleLabel && each.second != "off");
+  });
 }
 
 }  // namespace
@@ -136,11 +145,11 @@ base::Task<std::string> HomeRequests::addDirectory(std::string request) {
   const std::string path = docker::cleanSource(asked.body.path);
   defineDirectory(wanted, {path, path});
   // A member learns nothing about other paths, not even whether they exist.
-  if (!asked.isAdmin) requireGrantedDirectory(site_, wanted, false);
+  if (!asked.isAdmin) requireGrantedDirectory(site_, wanted, !onlyStartsProtection(added));
   const LocatedPath located = co_await locatePath(site_, path);
   defineDirectory(wanted, located.directory);
   if (!asked.isAdmin) {
-    requireGrantedDirectory(site_, wanted, false);
+    requireGrantedDirectory(site_, wanted, !onlyStartsProtection(added));
     co_await catalog::requireUnprotected(site_.context.restrictions, containersAt(site_, wanted));
   }
   std::set<std::string> existing;
@@ -225,6 +234,8 @@ base::Task<std::string> HomeRequests::prepareSnapshot(std::string name) {
   const Volume volume = site_.volumes.get(id);
   if (!volume.policyError.empty() && volume.validLabels.empty())
     throw base::ApiError(409, volume.policyError);
+  // The user may have mounted its disk since the last check.
+  if (volume.isDirectory() && volume.loss) co_await homeWorker(site_, volume);
   if (volume.policy.replicas == 0 && volume.policy.consistency == labels::Consistency::pause) {
     const labels::Labels replica{{labels::replicaCountLabel, "1"}};
     co_await changeLabels(id, replica, std::vector<std::string>(), true);

@@ -128,7 +128,10 @@ void Requests::addVolumeRoutes() {
               "Starts a job that saves the replica of a lost volume as a snapshot, and continues "
               "with the files on its home.",
               0, 202},
-             [this](Request request) { return startAtHome("accept", request, "{}"); });
+             [this](Request request) {
+               if (!request.principal.isAdmin()) admitChange(request.object);
+               return startAtHome("accept", request, "{}");
+             });
 }
 
 void Requests::addBackupRoutes() {

@@ -214,6 +214,7 @@ def test_a_member_reaches_only_the_paths_of_an_exception(site, folder):
         return done.returncode, done.stderr.decode()
 
     assert "may not read" in run("add", hidden.name)[1] and "is protected" in run("export", hidden.name)[1]
+    assert "may not write to" in run("add", f"{node.name}:{folder}", "--label=snapshot.keep=last=1")[1]
     assert run("add", f"{node.name}:{folder}")[0] == run("snapshot", f"{node.name}:{folder}")[0] == 0
     assert "may not write to" in run("restore", "--force", f"{node.name}:{folder}")[1]
     assert "only an admin" in run("restore", f"{node.name}:{folder}", "--to-path", f"{folder}2")[1]
@@ -222,8 +223,15 @@ def test_a_member_reaches_only_the_paths_of_an_exception(site, folder):
     assert "may not write to" in run("forget", "--force", f"{node.name}:{folder}@latest")[1]
     member.docker("run", "-d", "--init", f"-v{folder}:/data:ro",
                   *labels({"node": node.name, "snapshot.keep": "last=1", **SELECTS}), "busybox", "sleep", "1d")
-    eventually(lambda: "may not write to" in node.log().partition("relabel")[2], "the labels are refused")
-    assert "io.drover.snapshot.keep" not in Volume(site, f"{node.name}:{folder}").status()["Policy"]
+    directory = Volume(site, f"{node.name}:{folder}")
+    status = directory.awaits(lambda status: "may not write to" in status["LastError"], "the labels are refused")
+    assert "io.drover.snapshot.keep" not in status["Policy"]
+    site.docker("rm", "--force", *member.docker("ps", "--quiet", "--filter=label=io.drover.snapshot.keep").split())
+    site.docker("tag", "busybox", "trusted")
+    site.docker("run", "-d", "--init", f"-v{folder}:/data:ro", "--label=io.drover.protected=true",
+                *labels({"node": node.name, "snapshot.keep": "last=2", **SELECTS}), "trusted", "sleep", "1d")
+    directory.awaits(lambda status: "io.drover.snapshot.keep" in status["Policy"] and not status["LastError"],
+                     "the labels of a protected container apply")
     copy = member.cli("volume", "create", f"--label=io.drover.restore.from={hidden.name}", "copy")
     assert copy.returncode == 1 and b"Error response from daemon" in copy.stderr
     assert all(each.process.poll() is None for each in site.nodes)
@@ -455,10 +463,20 @@ def test_a_restore_does_not_write_through_a_hard_link_that_leads_outside(site, f
 
 
 def test_hidden_files_can_be_excluded_but_not_a_whole_selected_mount(site, folder):
-    everything = labels(SELECTS | {"snapshot.exclude": "/data/*"})
-    assert b"would exclude everything" in site.via.cli("create", f"-v{folder}:/data", *everything, "busybox").stderr
+    for pattern in ("/data/*", "/data/?*"):
+        everything = labels(SELECTS | {"snapshot.exclude": pattern})
+        assert b"exclude everything" in site.via.cli("create", f"-v{folder}:/data", *everything, "busybox").stderr
     app = Bound(site, folder, SELECTS | {"snapshot.exclude": "/data/.*,*.tmp"})
     app.snapshot()
     app.sh("touch /data/.hidden /data/a.tmp /data/other")
     app.do("restore", "--force")
     assert sorted(each.name for each in folder.iterdir()) == [".hidden", "a.tmp"]
+
+
+def test_a_schedule_that_volume_add_hides_is_reported(site, folder):
+    name = f"{site.nodes[-1].name}:{folder}"
+    site.drover("volume", "add", name)
+    app = Bound(site, folder, SELECTS | {"snapshot.schedule": "1h"})
+    app.awaits(lambda status: "--label-rm io.drover.snapshot.schedule" in str(status["Warnings"]), "the warning")
+    site.drover("volume", "update", name, "--label-rm", "io.drover.snapshot.schedule")
+    assert app.status()["Policy"]["io.drover.snapshot.schedule"] == "1h" and "overridden" not in str(app.status())
