@@ -31,9 +31,9 @@ std::vector<const DirectoryUser*> fixedUsersOf(const std::vector<DirectoryUser>&
     const auto staysFree = [writer = fixed[i]](const DirectoryUser* user) {
       return !writesToAny(*writer, user->directories);
     };
-    const auto followers = std::ranges::partition(free, staysFree);
-    std::ranges::copy(followers, std::back_inserter(fixed));
-    free.erase(followers.begin(), followers.end());
+    const auto followers = std::partition(free.begin(), free.end(), staysFree);
+    fixed.insert(fixed.end(), followers, free.end());
+    free.erase(followers, free.end());
   }
   return fixed;
 }
