@@ -11,6 +11,7 @@
 #include "storage/model/target.h"
 #include "storage/model/volume.h"
 #include "storage/worker/exec_output.h"
+#include "test/golden.h"
 
 namespace {
 
@@ -153,4 +154,17 @@ Test(storage_formats, a_pause_record_covers_only_its_pauses) {
   cr_expect_not(coversTime(withPauseEnd(record, 60), 99));
   for (int time = 100; time < 1000; time++) record = withPauseStart(record, time);
   cr_expect_lt(record.size(), 250);
+}
+
+Test(storage_formats, a_stored_directory_dump_and_default_replica_open_whole) {
+  const auto opened = [](const std::string& file) {
+    Volume volume = decodeVolume("v1", test::golden(file)).value_or(Volume());
+    test::expectGolden(file, encodeVolume(volume));
+    return volume;
+  };
+  const Volume directory = opened("object_directory.json"), dump = opened("object_dump.json");
+  cr_expect(directory.isDirectory() && directory.directory.realPath == "/srv/notes" &&
+            directory.directory.mountPoint == "/srv");
+  cr_expect(dump.isDump() && isProtectedDump(dump));
+  cr_expect(opened("object_volume.json").hasDefaultReplica);
 }

@@ -33,3 +33,11 @@ Test(cron_clock, the_stored_object_is_read_or_refused) {
   for (const char* json : {"", R"({"Through":99999999999})", R"({"Due":[{"Time":99999999999}]})"})
     cr_expect_not(cron::decodeClock(json).has_value(), "%s", json);
 }
+
+Test(cron_clock, a_run_waits_for_a_health_check_until_it_would_be_missed) {
+  labels::CronJob job;
+  job.schedule = labels::Schedule::parseForJob("@daily");
+  cr_expect(cron::awaitsHealth(job, "starting", 86'400, 86'400 + 3000));
+  cr_expect_not(cron::awaitsHealth(job, "starting", 86'400, 86'400 + 3599));
+  cr_expect_not(cron::awaitsHealth(job, "unhealthy", 86'400, 86'400));
+}
