@@ -2,7 +2,7 @@
 
 import { mkdir, readFile } from "node:fs/promises";
 import { button, complete, confirming, dialogOf, expect, fromMenu, row, submit, test } from "./fixtures";
-import { docker, nodeName } from "./lab";
+import { docker, drover, nodeName } from "./lab";
 
 test.use({ expectsFailedRequests: true });
 
@@ -267,6 +267,51 @@ test("a volume gets a policy and moves, and prune spares it", async ({ page }, t
   await expect((await fromMenu(page, "Prune")).locator(".affected")).not.toContainText(/kept|shop_data/);
   await complete(page, "Prune", confirming("prune"));
   expect((await docker("volume", "ls", "-q")).split("\n")).toEqual(expect.not.arrayContaining(["unused"]));
+});
+
+test("a directory is listed as unprotected, and then gets a snapshot", async ({ page }, testInfo) => {
+  const directory = testInfo.outputPath("notes");
+  await mkdir(directory, { recursive: true });
+  await sleeper("notes", "-v", `${directory}:/notes`, "-l", `io.drover.node=${nodeName(2)}`);
+  await page.goto("volumes?filter=notes");
+  await expect(row(page, "/notes")).toContainText("Unprotected");
+  await button(row(page, "/notes"), /\/notes$/).click();
+  await expect(page.getByText("docker drover volume add")).toContainText(`${nodeName(2)}:${directory}`);
+
+  drover("volume", "add", `${nodeName(2)}:${directory}`);
+  await button(page, "Take snapshot").click();
+  await complete(page, "Take snapshot", { Name: "monday" });
+  await page.getByRole("tab", { name: "Snapshots" }).click();
+  await expect(row(page, "monday")).toBeVisible();
+  await docker("rm", "-f", "notes");
+  drover("volume", "rm", "--force", `${nodeName(2)}:${directory}`);
+});
+
+test("the log of a removed task is searched", async ({ page }) => {
+  const script = "echo starting; echo out of memory; sleep 1d";
+  await docker(
+    "service",
+    "create",
+    "-q",
+    "--init",
+    "--no-resolve-image",
+    "--name",
+    "crashy",
+    "busybox",
+    "sh",
+    "-c",
+    script,
+  );
+  await docker("service", "scale", "crashy=0");
+  await expect.poll(() => docker("ps", "-aq", "--filter", "name=crashy")).toBe("");
+  await page.goto("services/crashy");
+  await page.getByRole("tab", { name: "Logs" }).click();
+  await page.getByLabel("Previous").check();
+  await expect(page.getByRole("log")).toContainText("starting");
+  await page.getByLabel("Search the logs").fill("MEMORY");
+  await expect(page.getByRole("log")).not.toContainText("starting");
+  await expect(page.getByRole("log")).toContainText("out of memory");
+  await docker("service", "rm", "crashy");
 });
 
 test("an image is removed, and a failed pull says why", async ({ page }) => {
