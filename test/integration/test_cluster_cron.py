@@ -324,13 +324,19 @@ def test_a_restart_of_droverd_does_not_stop_the_task_of_a_run(site, tmp_path):
     await_runs(site, "long", "succeeded")
 
 
-def test_no_other_replica_runs_a_command_while_the_droverd_of_its_run_is_down(site):
-    site.broken = True
+def start_endless_command(site):
+    """Returns the node of the run. Two nodes have a replica, and neither is the client's."""
     job = {"cron.schedule": OFTEN, "cron.command": "sleep 777"}
     site.docker(*SERVICE, "--mode=global", "--name=web", f"--constraint=node.hostname!={site.via.name}", *labels(job),
                 "busybox", "sleep", "1d")  # fmt: skip
     node = site.node(await_runs(site, "web", "running")[0]["Node"])
     await_runs(site, "web", "skipped")
+    return node
+
+
+def test_no_other_replica_runs_a_command_while_the_droverd_of_its_run_is_down(site):
+    site.broken = True
+    node = start_endless_command(site)
     site.kill(node)
     site.await_down(node)
     time.sleep(8)
@@ -462,11 +468,7 @@ def test_a_command_stays_active_through_an_outage_that_its_node_may_have(site):
     site.broken = True
     for node in site.nodes:
         site.docker("node", "update", "--label-add=io.drover.lost-after=10m", node.name)
-    job = {"cron.schedule": OFTEN, "cron.command": "sleep 777"}
-    site.docker(*SERVICE, "--mode=global", "--name=web", f"--constraint=node.hostname!={site.via.name}", *labels(job),
-                "busybox", "sleep", "1d")  # fmt: skip
-    node = site.node(await_runs(site, "web", "running")[0]["Node"])
-    await_runs(site, "web", "skipped")
+    node = start_endless_command(site)
     site.cut(node)
     site.await_down(node)
     time.sleep(10)
