@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "base/fault.h"
+#include "base/size.h"
 #include "base/wall_clock.h"
 #include "cluster/ca/draw.h"
 #include "workloads/services/plan/unplaced.h"
@@ -16,6 +17,17 @@ namespace {
 constexpr size_t madeAtOnce = 16;
 // For so long after its end a task's container may be said to run by who has not heard of it.
 constexpr base::milliseconds saidToRun(3'000);
+
+// The container of an earlier run must not count as the result of the current one.
+uint64_t iterationOf(const Service& service, const Task& task,
+                     const catalog::ContainerFacts& facts) {
+  const std::string* given = catalog::findLabel(facts.labels, label::iteration);
+  if (given && service.asked.isScheduled) return base::parseCount(*given).value_or(0);
+  // Other tasks have no such label, but an update removes those of the earlier iterations.
+  const bool isCurrent = service.run.isActive ? facts.created >= service.run.startedAt
+                                              : service.revision == task.revision;
+  return isCurrent ? service.iteration : 0;
+}
 
 }  // namespace
 
@@ -296,13 +308,8 @@ void TaskRunner::learn(const cluster::NodeId& owner, const std::string& containe
   if (!task) {
     std::optional<Task> found = taskOf(container, facts, std::string(owner.text()));
     if (!isOfHere || !found) return;
-    // The labels lack a job's iteration, but an update removes the tasks of the earlier ones.
-    const Service* service = parts_.directory.service(found->service).object;
-    constexpr int64_t clockSkewSeconds = 5;
-    if (service &&
-        (service->run.isActive ? facts.created + clockSkewSeconds >= service->run.startedAt
-                               : service->revision == found->revision))
-      found->iteration = service->iteration;
+    if (const Service* service = parts_.directory.service(found->service).object)
+      found->iteration = iterationOf(*service, *found, facts);
     adopt(std::move(*found));
     task = tasks_.find(*id);
   }

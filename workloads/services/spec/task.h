@@ -98,6 +98,8 @@ inline constexpr std::string_view nodeId = "com.docker.swarm.node.id";
 inline constexpr std::string_view serviceId = "com.docker.swarm.service.id";
 inline constexpr std::string_view serviceName = "com.docker.swarm.service.name";
 inline constexpr std::string_view revision = "io.drover.service.revision";
+// Only the tasks of a scheduled job have it.
+inline constexpr std::string_view iteration = "drover.iteration";
 }  // namespace label
 
 // SERVICE.SLOT.ID, or SERVICE.NODE.ID: what its container is called.

@@ -97,6 +97,8 @@ void writeLabels(JsonWriter& json, const Value& container, const Service& servic
   labels[std::string(label::serviceId)] = service.id;
   labels[std::string(label::serviceName)] = service.asked.name;
   labels[std::string(label::revision)] = task.revision;
+  if (service.asked.isScheduled)
+    labels[std::string(label::iteration)] = std::to_string(task.iteration);
   json.object("Labels");
   for (const auto& [key, value] : labels) json.member(key, value);
   json.endObject();
