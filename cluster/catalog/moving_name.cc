@@ -34,4 +34,9 @@ std::optional<MovingName> parseMovingName(std::string_view name) {
   return MovingName{std::string(name), std::string(id)};
 }
 
+std::string nameAfterMove(std::string_view name) {
+  const std::optional<MovingName> moving = parseMovingName(name);
+  return moving ? moving->name : std::string(name);
+}
+
 }  // namespace catalog

@@ -21,5 +21,7 @@ std::string movingName(std::string_view name, std::string_view id, std::string_v
 constexpr size_t makerSize = 5;
 // Nothing for other names.
 std::optional<MovingName> parseMovingName(std::string_view name);
+// Returns the name that the container has once its move has ended. Other names stay as they are.
+std::string nameAfterMove(std::string_view name);
 
 }  // namespace catalog

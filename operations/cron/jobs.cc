@@ -3,6 +3,7 @@
 #include "base/digest.h"
 #include "base/wall_clock.h"
 #include "cluster/agent/environments.h"
+#include "cluster/catalog/moving_name.h"
 #include "cluster/catalog/unprotected.h"
 #include "docker/status_text.h"
 #include "workloads/orchestrator/model/container_labels.h"
@@ -29,6 +30,11 @@ bool mayHaveJobs(const catalog::ContainerFacts& facts) {
          labelOf(facts, "com.docker.compose.oneoff") != "True";
 }
 
+// While a container moves, it shares its job with its successor.
+std::string nameOf(const catalog::ContainerFacts& facts) {
+  return facts.names.empty() ? "" : catalog::nameAfterMove(facts.names.front());
+}
+
 bool mayMatter(const services::Service& service) {
   return service.spec.find(".cron") != std::string::npos;
 }
@@ -37,26 +43,26 @@ bool mayMatter(const services::Service& service) {
 
 Jobs::Jobs(catalog::Context& context, services::ServiceDirectory& services)
     : context_(context), services_(services) {
-  context.feed.on(
-      catalog::containerKind,
-      {[this](const auto& record) {
-         if (!mayHaveJobs(record.value)) return;
-         const bool isNew = !containers_.contains(record.name);
-         if (isNew) {
-           labels::Labels given = orchestrator::mapped(record.value.labels);
-           given.erase("swarm.cronjob.enable");
-           containers_[record.name] = {labels::cronJobsOf(given).jobs, record.value.names};
-         }
-         Owner& owner = containers_[record.name];
-         if (std::exchange(owner.names, record.value.names) != record.value.names)
-           owner.renamedAt = base::unixTime();
-         changed();
-         // A replacement can change a schedule, which a follower must notice too.
-         if (isNew && record.value.state == "created") all();
-       },
-       [this](const cluster::NodeId&, const std::string& id) {
-         if (containers_.erase(id) > 0) changed();
-       }});
+  context.feed.on(catalog::containerKind,
+                  {[this](const auto& record) {
+                     if (!mayHaveJobs(record.value)) return;
+                     const std::string name = nameOf(record.value);
+                     const bool isNew = !containers_.contains(record.name);
+                     if (isNew) {
+                       labels::Labels given = orchestrator::mapped(record.value.labels);
+                       given.erase("swarm.cronjob.enable");
+                       containers_[record.name] = {labels::cronJobsOf(given).jobs, name};
+                     }
+                     Owner& owner = containers_[record.name];
+                     if (std::exchange(owner.name, name) != name)
+                       owner.renamedAt = base::unixTime();
+                     changed();
+                     // A replacement can change a schedule, which a follower must notice too.
+                     if (isNew && record.value.state == "created") all();
+                   },
+                   [this](const cluster::NodeId&, const std::string& id) {
+                     if (containers_.erase(id) > 0) changed();
+                   }});
   services.onChange([this](const services::ServiceDirectory::Change& change) {
     if (change.before && change.before->spec == change.service->spec) return;
     if ((!change.service || !mayMatter(*change.service)) &&
@@ -140,8 +146,8 @@ void Jobs::addContainers(const std::map<std::string, Job>& before) {
     const bool isOfProject = !project.empty() && !service.empty() &&
                              !labelOf(facts, "com.docker.compose.container-number").empty();
     auto& [owner, newest] = owners[isOfProject ? ("project " + project).append(" ").append(service)
-                                               : "container " + facts.names.front()];
-    owner.name = isOfProject ? (project + "_").append(service) : facts.names.front();
+                                               : "container " + nameOf(facts)];
+    owner.name = isOfProject ? (project + "_").append(service) : nameOf(facts);
     if (isOfProject) owner.group = project;
     owner.containers.push_back(id);
     if (!newest || facts.created > newest->second.created) newest = entry;

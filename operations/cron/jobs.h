@@ -58,7 +58,7 @@ class Jobs {
   const services::ServiceDirectory& services_;
   struct Owner {
     std::vector<labels::CronJob> jobs;
-    std::vector<std::string> names;
+    std::string name;
     int64_t renamedAt = 0;
   };
   std::map<std::string, Owner> containers_;  // those that have jobs

@@ -1,5 +1,6 @@
 #include "storage/jobs/label_sources.h"
 
+#include "cluster/catalog/moving_name.h"
 #include "labels/identity.h"
 
 namespace storage {
@@ -14,7 +15,7 @@ std::string sourceNameOf(const labels::Labels& given, const std::string& name) {
   if (const auto service = given.find("com.docker.swarm.service.name"); service != given.end())
     return "service " + service->second;
   const std::string service = labels::identityOf(given).fullService();
-  return service.empty() ? "container " + name : "service " + service;
+  return service.empty() ? "container " + catalog::nameAfterMove(name) : "service " + service;
 }
 
 std::string projectOf(const labels::Labels& given) {
