@@ -9,6 +9,7 @@
 #include "workloads/services/plan/unplaced.h"
 #include "workloads/services/spec/constraint.h"
 #include "workloads/services/spec/shared_directory.h"
+#include "workloads/services/spec/spec_json.h"
 
 namespace services {
 namespace {
@@ -61,21 +62,27 @@ DirectoryUser directoryUserOf(const Service& service, const TaskBook& tasks,
   slot.slot = 1;
   const TaskVolumes volumes = homes.localVolumesOf(service, slot);
   user.isPinned = !volumes.single.empty() || !service.asked.constraints.empty();
-  user.constraints = service.asked.constraints;
-  if (isGlobal(service.asked.mode)) user.node.clear();
+  bool isSpread = isGlobal(service.asked.mode);
   // Replicas on several nodes have their directories on shared storage.
   for (; service.asked.replicas > 1 && slot.slot <= service.asked.replicas; slot.slot++) {
     const std::string home = homes.bindHomeOf(service, slot, volumes);
-    if (!home.empty() && home != user.node) user.node.clear();
+    isSpread = isSpread || (!home.empty() && home != user.node);
   }
+  if (isSpread) user.node.clear();
+  if (isSpread || (user.node.empty() && !service.asked.isScheduled))
+    user.spreadBy = service.asked.constraints;
   return user;
 }
 
-bool sharesVolume(const Service& service, const std::vector<const Service*>& others) {
-  const std::set<std::string> own = namedVolumesOf(service);
-  return std::ranges::any_of(others, [&own](const Service* other) {
-    const std::set<std::string> theirs = namedVolumesOf(*other);
-    return std::ranges::find_first_of(own, theirs) != own.end();
+// A volume of the stack has the stack's name in front, as its services do.
+bool hasVolumeOfOthers(const Service& service, const std::vector<const Service*>& siblings) {
+  const rapidjson::Document spec = base::parseJson(service.spec);
+  const std::string stack(base::text(part(spec, "Labels"), "com.docker.stack.namespace"));
+  return std::ranges::any_of(namedVolumesOf(service), [&](const std::string& volume) {
+    return !volume.starts_with(stack + "_") ||
+           std::ranges::any_of(siblings, [&volume](const Service* each) {
+             return namedVolumesOf(*each).contains(volume);
+           });
   });
 }
 
@@ -164,7 +171,7 @@ TaskPlacement::Choice TaskPlacement::chooseForRun(const Service& service, const 
 
   std::vector<DirectoryWriter> writers = onNodes(ties.sources, named);
   // Jobs that save different volumes to one path each have that directory on their own node.
-  if (writers.empty() && !sharesVolume(service, siblings))
+  if (writers.empty() && (volumeHome.empty() || !hasVolumeOfOthers(service, siblings)))
     writers = onNodes(ties.fixedPeers, allowed);
   const auto apart =
       std::ranges::adjacent_find(writers, std::not_equal_to(), &DirectoryWriter::node);
@@ -177,19 +184,23 @@ TaskPlacement::Choice TaskPlacement::chooseForRun(const Service& service, const 
                     "; run them on one node, or give the job a constraint on node.hostname"};
   }
 
-  std::string node = writers.empty() ? "" : writers.front().node;
+  const bool isTied = !writers.empty();
+  std::string node = isTied ? writers.front().node : "";
   if (node.empty() && volumeHome.empty()) {
     writers = onNodes(ties.freePeers, allowed);
     if (!writers.empty()) node = writers.front().node;
     if (named.contains(home)) node = home;
-    if (!ties.constraints.empty() &&
-        !scheduler_.fitting(withConstraints({}, ties.constraints)).keeping.contains(node))
-      return chooseAnyNode(service, task, policy, true);
   }
-  if (node.empty() && !ties.constraints.empty()) node = volumeHome;
-  if (node.empty()) return {};
+  if (node.empty() && ties.constraints.empty()) return {};
+  const bool mayFollow = volumeHome.empty() && !isTied && !ties.constraints.empty();
+  if (node.empty()) node = volumeHome;
+  if (node.empty()) return chooseAnyNode(service, task, policy, true);
   const scheduler::Placement placement = placeOn(service, task, policy, node);
   if (!placement.candidates.empty()) return {node};
+  // A node that is down is rejected for that, before its labels are examined.
+  const scheduler::Rejection* rejection = rejectionOf(node, placement);
+  if (mayFollow && rejection && rejection->filter == "constraint")
+    return chooseAnyNode(service, task, policy, true);
   return {"", "waiting for node " + homes_.nameOf(node) + ", which has the job's bind mount and " +
                   obstacleOn(node, placement)};
 }

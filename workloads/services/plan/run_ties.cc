@@ -52,8 +52,8 @@ RunTies runTiesOf(const std::map<std::string, bool>& directories,
   const std::vector<const DirectoryUser*> fixed = fixedUsersOf(others);
   RunTies ties;
   for (const DirectoryUser& other : others) {
-    if (other.kind == Kind::service && other.node.empty() && writesToAny(other, directories))
-      std::ranges::copy(other.constraints, std::back_inserter(ties.constraints));
+    if (writesToAny(other, directories))
+      std::ranges::copy(other.spreadBy, std::back_inserter(ties.constraints));
     const bool isFixed = std::ranges::count(fixed, &other) > 0;
     for (const auto& [theirs, isWrittenThere] : other.directories) {
       for (const auto& [own, isWrittenHere] : directories) {

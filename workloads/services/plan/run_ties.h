@@ -19,7 +19,7 @@ struct DirectoryUser {
   std::map<std::string, bool> directories;  // true for those that it can write
   std::string node;                         // where it runs or last wrote; empty if not one node
   bool isPinned = false;                    // it has a volume or a constraint
-  std::vector<std::string> constraints = {};
+  std::vector<std::string> spreadBy = {};   // its constraints, if it runs on several nodes
 };
 
 struct DirectoryWriter {
@@ -33,7 +33,7 @@ struct RunTies {
   std::vector<DirectoryWriter> fixedPeers;
   // Those that can.
   std::vector<DirectoryWriter> freePeers;
-  // Those of the services that write on several nodes, as a global one does.
+  // Those of the writers that run on several nodes, as a global service does.
   std::vector<std::string> constraints;
 };
 

@@ -54,6 +54,6 @@ Test(run_ties, a_writer_on_several_nodes_passes_on_its_constraints) {
   const DirectoryUser app{"app", Kind::service, {{"/s/data", true}},
                           "",    true,          {"node.labels.a==1"}};
   const auto ties = runTiesOf({{"/s/data", false}}, {app});
-  cr_expect(ties.sources.empty() && ties.constraints == app.constraints);
+  cr_expect(ties.sources.empty() && ties.constraints == app.spreadBy);
   cr_expect(runTiesOf({{"/s/other", false}}, {app}).constraints.empty());
 }
