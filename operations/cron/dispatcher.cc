@@ -108,7 +108,8 @@ Clock Dispatcher::advance(Clock clock, int64_t now, std::vector<Run>& missed) {
                                 hasError ? "it could not be started: " + tried->second.error
                                 : lacksContainer
                                     ? "no container was running"
-                                    : "its node or engine was away, or the cluster had no quorum"));
+                                    : "its node or engine was away, a snapshot was stopping its "
+                                      "container, or the cluster had no quorum"));
       return true;
     }
     if (job->isCommand() && each.node.empty() && !awaitsContainer(*job, each.time, now)) {

@@ -72,13 +72,22 @@ uint64_t placedSlotsOf(const services::Service& service,
   return placed;
 }
 
-// A run that was made up at the end of its window still gets a moment to find a node.
-bool lacksNode(const services::ScheduledRun& run, const std::vector<const services::Task*>& tasks) {
+// A run that was made up at the end of its window still gets a moment to find a node. A global job
+// must not stay active for a node without room, because the other nodes would skip their next runs.
+bool lacksNode(const services::Service& service, const std::vector<const services::Task*>& tasks) {
   constexpr int64_t placeSeconds = 10;
-  return run.scheduledAt != 0 && run.placedSlots == 0 &&
-         base::unixTime() - run.startedAt > placeSeconds &&
-         std::ranges::all_of(tasks, [](const services::Task* each) {
-           return each->state == services::State::pending;
+  const services::ScheduledRun& run = service.run;
+  if (run.scheduledAt == 0 || base::unixTime() - run.startedAt <= placeSeconds) return false;
+  const auto isPending = [](const services::Task* each) {
+    return each->state == services::State::pending;
+  };
+  if (run.placedSlots == 0 && std::ranges::all_of(tasks, isPending)) return true;
+  const auto isStuck = [&](const services::Task* each) {
+    return isLive(*each) && isPending(each) && !each->error.empty();
+  };
+  return isGlobal(service.asked.mode) && placedSlotsOf(service, tasks) >= run.placedSlots &&
+         std::ranges::any_of(tasks, isStuck) && std::ranges::all_of(tasks, [&](const auto* each) {
+           return isStuck(each) || !isLive(*each);
          });
 }
 
@@ -137,9 +146,15 @@ std::optional<Run> ServiceRuns::activeRunOf(const Job& job) const {
   if (!service || !service->run.isActive) return std::nullopt;
   Run run{service->run.id, job.id, service->run.scheduledAt * 1000, service->run.startedAt * 1000};
   const std::vector<const services::Task*> tasks = currentTasks(*service);
-  if (tasks.empty()) return run;
-  run.error = tasks.back()->error;
-  return placed(std::move(run), tasks.back());
+  if (tasks.empty()) {
+    if (isGlobal(service->asked.mode) && service->run.placedSlots == 0)
+      run.error = "no node is eligible yet";
+    return run;
+  }
+  const auto pending = std::ranges::find(tasks, services::State::pending, &services::Task::state);
+  const services::Task* shown = pending == tasks.end() ? tasks.back() : *pending;
+  run.error = shown->error;
+  return placed(std::move(run), shown);
 }
 
 bool ServiceRuns::isUnderWay(const services::Task* task) const {
@@ -161,7 +176,7 @@ std::optional<Run> ServiceRuns::displacedBy(const Job& job, const Run& next) con
   if (next.scheduledAt != 0) {
     if (std::ranges::none_of(tasks, std::bind_front(&ServiceRuns::isUnderWay, this)))
       throw base::ApiError(409, "the result of run " + earlier->id + " was not known yet");
-    if (lacksNode(service.run, tasks)) return missedRun(*earlier);
+    if (lacksNode(service, tasks)) return missedRun(*earlier);
   }
   if (!job.asked.replaces) return std::nullopt;
   return endedRun(*earlier, state::replaced, "the next run has replaced it");
@@ -245,7 +260,7 @@ void ServiceRuns::reconcile() {
     } else if (job.isStopped && service.run.placedSlots == 0 &&
                placedSlotsOf(service, tasks) == 0) {
       run = endedRun(*run, state::skipped, "its stack was stopped before it had a node");
-    } else if (!isIncomplete && lacksNode(service.run, tasks) &&
+    } else if (!isIncomplete && lacksNode(service, tasks) &&
                isMissed(job.asked, service.run.scheduledAt, base::unixTime())) {
       run = missedRun(*run);
     } else if (outcome.hasEnded) {

@@ -663,11 +663,12 @@ def test_a_job_service_waits_while_the_writers_of_its_directories_are_apart(site
     assert await_runs(site, "shop_backup", "succeeded", 2)[-1]["Node"] == second.name
 
 
-def test_jobs_that_save_different_volumes_to_one_path_stay_with_their_volumes(site, tmp_path):
+@pytest.mark.parametrize("owner", ["shop", "other"])
+def test_jobs_that_save_different_volumes_to_one_path_stay_with_their_volumes(site, tmp_path, owner):
     create = (*SERVICE, "--label=com.docker.stack.namespace=shop")
     for number, node in enumerate(site.nodes[1:]):
-        volume = f"--mount=type=volume,src=db{number},dst=/db"
-        site.docker(*create, f"--name=shop_db{number}", volume, f"--constraint=node.hostname=={node.name}",
+        volume = f"--mount=type=volume,src={owner}_db{number},dst=/db"
+        site.docker(*SERVICE, f"--name={owner}_db{number}", volume, f"--constraint=node.hostname=={node.name}",
                     "busybox", "sleep", "1d")  # fmt: skip
         site.docker(*create, f"--name=shop_dump{number}", "--mode=replicated-job", *labels({"cron.schedule": "off"}),
                     volume, f"--mount=type=bind,src={tmp_path},dst=/out", "busybox", "true")  # fmt: skip
@@ -675,11 +676,12 @@ def test_jobs_that_save_different_volumes_to_one_path_stay_with_their_volumes(si
     site.drover("cron", "run", "shop_dump0")
 
 
-def test_a_job_service_follows_a_global_writer(site, tmp_path):
+@pytest.mark.parametrize("mode", [["--mode=global"], ["--mode=global-job", "--label=io.drover.cron.schedule=off"]])
+def test_a_job_service_follows_a_global_writer(site, tmp_path, mode):
     stack_service(site, "backup", tmp_path, "data:ro")
     first = site.drover("cron", "run", "shop_backup")
     home = next(node for node in site.nodes if node.name != first)
-    site.docker(*SERVICE, "--label=com.docker.stack.namespace=shop", "--name=shop_app", "--mode=global",
+    site.docker(*SERVICE, "--label=com.docker.stack.namespace=shop", "--name=shop_app", *mode,
                 f"--mount=type=bind,src={tmp_path}/data,dst=/data", f"--constraint=node.hostname=={home.name}",
                 "busybox", "sleep", "1d")  # fmt: skip
     assert site.drover("cron", "run", "shop_backup") == home.name
@@ -699,3 +701,25 @@ def test_no_command_starts_in_a_container_that_a_snapshot_is_about_to_stop(site)
         snapshot.result()
     assert "a snapshot is stopping" in refusal
     site.drover("cron", "run", name)
+
+
+def test_a_node_without_room_does_not_stop_a_global_job_on_the_others(site):
+    half = f"--reserve-memory={site.via.direct.get('/info').json()['MemTotal'] * 6 // 10}"
+    site.docker(*SERVICE, "--name=hog", half, f"--constraint=node.hostname=={site.nodes[2].name}",
+                "busybox", "sleep", "1d")  # fmt: skip
+    site.docker(*SERVICE, "--detach", "--mode=global-job", "--name=each", half, *labels({"cron.schedule": "15s"}),
+                "busybox", "true")  # fmt: skip
+    assert "insufficient" in await_runs(site, "each", "missed", 2)[-1]["Error"]
+
+
+def test_a_container_that_moves_has_one_job(site):
+    site.broken = True
+    name = container(site, {"schedule": OFTEN, "command": "true"}, "--label=io.drover.reschedule=on-node-failure",
+                     "--health-cmd=test -e /up", "--health-interval=1s", "--health-start-period=1h")  # fmt: skip
+    site.docker("exec", name, "touch", "/up")
+    old = await_runs(site, name, "succeeded")[-1]["Node"]
+    site.docker("node", "update", "--availability=drain", old)
+    successor = eventually(lambda: site.docker("ps", "--quiet", "--filter=name=.moving."), "the move")
+    assert site.drover("cron", "ls", "--quiet") == name
+    site.docker("exec", successor, "touch", "/up")
+    eventually(lambda: history(site, name)[-1]["Node"] not in ("", old), lambda: history(site, name))
