@@ -1,5 +1,6 @@
 #include "operations/logs/keeper.h"
 
+#include "base/digest.h"
 #include "base/fault.h"
 #include "base/http_stream.h"
 #include "base/scope_guard.h"
@@ -15,6 +16,20 @@ namespace {
 constexpr base::milliseconds awaitEndFor(250), awaitBeginFor(2'000), readFor(30'000);
 constexpr const char* projectLabel = "com.docker.compose.project";
 constexpr size_t maxLabelBytes = 4096, maxLabelValue = 256;
+
+constexpr std::chrono::minutes announceFor(1);
+
+std::optional<bool> decodePresence(std::string_view) {
+  return true;
+}
+
+// Names the hash of a project that was protected when this node removed one of its containers.
+constexpr catalog::RecordKind<bool> protectedProjectKind{
+    "protected-project/", catalog::decodeNamed<bool, decodePresence>};
+
+std::string keyOf(const std::string& project) {
+  return base::sha256(project).substr(0, 24);
+}
 
 bool isKept(const catalog::ContainerFacts& facts) {
   return !facts.names.empty() && (catalog::findLabel(facts.labels, "com.docker.swarm.task.id") ||
@@ -55,17 +70,32 @@ Keeper::Keeper(catalog::Context& context, Store& store)
                        privileged_[record.name] = *project;
                    },
                    [this](const cluster::NodeId&, const std::string& id) {
-                     if (const auto gone = privileged_.extract(id)) noteProtected(gone.mapped());
+                     if (const auto gone = privileged_.extract(id))
+                       noteProtected(keyOf(gone.mapped()));
                    }});
+  context.feed.on(protectedProjectKind,
+                  {[this](const auto& record) { noteProtected(record.name); }});
 }
 
 // After an hour, members have been able to read the live logs of the project's other containers.
-void Keeper::noteProtected(const std::string& project) {
+void Keeper::noteProtected(const std::string& key) {
   constexpr int64_t rememberSeconds = 3600;
   const int64_t now = base::unixTime();
   std::erase_if(protectedAt_,
                 [now](const auto& each) { return each.second < now - rememberSeconds; });
-  protectedAt_[project] = now;
+  protectedAt_[key] = now;
+}
+
+// Once the container is gone, no other node can tell that its volume or network protected the
+// project.
+base::Task<> Keeper::announceProtected(std::string key) {
+  const uint64_t serial = announced_[key] = ++announcements_;
+  const std::string name = std::string(protectedProjectKind.prefix) + key;
+  context_.records.put(name, std::to_string(serial));
+  co_await base::sleepFor(context_.loop, announceFor);
+  if (announced_[key] != serial) co_return;
+  announced_.erase(key);
+  context_.records.erase(name);
 }
 
 base::Task<> Keeper::beforeRemoval(std::string object) {
@@ -96,12 +126,14 @@ base::Task<std::string> Keeper::memberEnvironmentOf(KeptLog log) {
   catalog::ProtectedObjects* objects = context_.restrictions.protectedObjects;
   if (!objects || !context_.restrictions.hasNonAdmins) co_return std::string();
   const allowlist::Reference container{allowlist::Reference::Kind::container, log.id, ""};
-  const std::string project = log.labels[projectLabel];
+  const std::string project = log.labels[projectLabel], key = keyOf(project);
   try {
     const std::string why = co_await objects->whyProtected(container);
-    if (!why.empty() && !project.empty()) noteProtected(project);
-    const bool wasProtected =
-        protectedAt_.contains(project) && protectedAt_[project] >= log.createdAt;
+    if (!why.empty() && !project.empty()) {
+      noteProtected(key);
+      tasks_.spawn(announceProtected(key));
+    }
+    const bool wasProtected = protectedAt_.contains(key) && protectedAt_[key] >= log.createdAt;
     if (why.empty() && !wasProtected) co_return cluster::ownEnvironmentName(context_.agent);
   } catch (const base::ApiError& error) {
     context_.log.debug("cannot tell whether a log is protected", {{"reason", error.what()}});

@@ -26,7 +26,8 @@ class Keeper {
   base::Task<> keep(KeptLog log, std::shared_ptr<Reading> reading);
   base::Task<> readLog(std::string id, std::shared_ptr<Reading> reading);
   base::Task<std::string> memberEnvironmentOf(KeptLog log);
-  void noteProtected(const std::string& project);
+  void noteProtected(const std::string& key);
+  base::Task<> announceProtected(std::string key);
 
   catalog::Context& context_;
   Store& store_;
@@ -36,6 +37,8 @@ class Keeper {
   // protected.
   std::map<std::string, std::string> privileged_;
   std::map<std::string, int64_t> protectedAt_;
+  std::map<std::string, uint64_t> announced_;  // the serial of each project's last announcement
+  uint64_t announcements_ = 0;
   base::Scope tasks_;
 };
 

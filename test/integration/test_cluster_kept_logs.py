@@ -112,3 +112,19 @@ def test_a_project_stays_protected_while_compose_removes_it(site):
         site.docker("rm", name)
     eventually(lambda: sorted(text for _, text in previous(site, "--stack=bank")) == ["password", "ready"], "both logs")
     assert b"password" not in member.cli("drover", "logs", "--previous").stdout
+
+
+def test_a_project_that_a_volume_protects_stays_protected_on_other_nodes(site):
+    site.form(*access.ACCESS_ARGS)
+    site.broken = True
+    first, second = (f"--label=io.drover.node={node.name}" for node in site.nodes[1:])
+    project = "--label=com.docker.compose.project=vault"
+    site.docker("volume", "create", "--label=io.drover.protected=true", first, "keys")
+    site.docker("run", "--name=db", project, second, "busybox", "echo", "password")
+    site.docker("run", "--name=web", project, first, "--volume=keys:/keys", "busybox", "echo", "ready")
+    member = plugin.with_plugin(access.account(site.via, "ci", "member"))
+    assert b"protected" in member.cli("logs", "db").stderr
+    for name in ("web", "db"):
+        site.docker("rm", name)
+    eventually(lambda: len(previous(site, "--stack=vault")) == 2, "both logs")
+    assert b"password" not in member.cli("drover", "logs", "--previous").stdout
