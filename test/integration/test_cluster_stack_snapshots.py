@@ -199,10 +199,10 @@ def test_a_deploy_warns_that_a_selection_of_all_paths_does_not_cover_a_relative_
 
 
 def test_a_rollback_with_data_does_not_delete_a_database_in_an_anonymous_volume(site, shop, tmp_path):
-    def deploy(version):
+    def deploy(version, volume=""):
         common = {"image": "busybox", "init": True}
         services = {"app": common | {"command": ["sleep", version], "volumes": ["files:/files"]},
-                    "db": common | {"command": "sleep 1d", "volumes": ["/var/lib/postgresql/data"],
+                    "db": common | {"command": "sleep 1d", "volumes": [volume + "/var/lib/postgresql/data"],
                                     "deploy": {"restart_policy": {"delay": "1h"}}}}  # fmt: skip
         stacks.write(tmp_path / "an", {"compose.yml": json.dumps({"services": services, "volumes": {"files": {}}})})
         stacks.deploy(site.via, "an", "-c", tmp_path / "an/compose.yml", "--snapshot")
@@ -216,6 +216,8 @@ def test_a_rollback_with_data_does_not_delete_a_database_in_an_anonymous_volume(
     site.docker("kill", site.docker("ps", "--quiet", "--filter=name=an_db"))
     eventually(lambda: "Failed" in site.docker("service", "ps", "an_db"), "the task has ended")
     assert "anonymous volume" in plugin.error(site.via, "stack", "rollback", "an", "--with-data", "--force")
+    deploy("2d", "files:")
+    site.drover("stack", "stop", "an")
 
 
 def test_a_deploy_warns_of_a_backup_target_that_does_not_exist(site, shop, tmp_path):

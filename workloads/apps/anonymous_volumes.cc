@@ -23,34 +23,38 @@ struct AnonymousUser {
   std::string container, inspection;
 };
 
-// Returns a running task's container that has an anonymous volume. With `orEnded`, that of the
-// newest task that has ended takes its place if there is none.
-AnonymousUser findAnonymousUser(const Site& site, const services::Service& service, bool orEnded) {
-  AnonymousUser ended;
-  services::Instant newest{};
+// Returns the running tasks. With `orEnded`, the newest task that has a container takes their place
+// if there are none.
+std::vector<const services::Task*> currentTasksOf(const Site& site,
+                                                  const services::Service& service, bool orEnded) {
+  std::vector<const services::Task*> running;
+  const services::Task* ended = nullptr;
   for (const auto& [id, task] : site.services.directory.tasksOf(service.id)) {
-    const catalog::ContainerIndex::Entry* entry =
-        task.container.empty() ? nullptr : site.context.index.find(task.container).entry;
+    if (task.state == services::State::running) running.push_back(&task);
+    if (services::isOver(task.state) && !task.container.empty() &&
+        (!ended || task.created > ended->created))
+      ended = &task;
+  }
+  if (running.empty() && orEnded && ended) running.push_back(ended);
+  return running;
+}
+
+// Returns the inspection of a task's container that has an anonymous volume, if there is one.
+base::Task<AnonymousUser> inspectAnonymousUser(Site site, const services::Service* service,
+                                               bool orEnded) {
+  if (!service) co_return AnonymousUser();
+  for (const services::Task* task : currentTasksOf(site, *service, orEnded)) {
+    const catalog::ContainerIndex::Entry* entry = site.context.index.find(task->container).entry;
     if (!entry || std::ranges::none_of(entry->second.volumes, isAnonymousName)) continue;
     const std::optional<cluster::Node> node = site.context.locator.node(entry->second.owner);
     if (!node || !node->up) continue;
-    if (task.state == services::State::running) return {*node, task.container, ""};
-    if (!orEnded || !services::isOver(task.state) || task.created < newest) continue;
-    ended = {*node, task.container, ""};
-    newest = task.created;
+    AnonymousUser user{*node, task->container, ""};
+    const catalog::NodeReply reply =
+        co_await site.context.nodeClient.inspect(*node, user.container);
+    if (reply.done) user.inspection = reply.body;
+    co_return user;
   }
-  return ended;
-}
-
-base::Task<AnonymousUser> inspectAnonymousUser(Site site, const services::Service* service,
-                                               bool orEnded) {
-  AnonymousUser user;
-  if (service) user = findAnonymousUser(site, *service, orEnded);
-  if (user.container.empty()) co_return user;
-  const catalog::NodeReply reply =
-      co_await site.context.nodeClient.inspect(user.node, user.container);
-  if (reply.done) user.inspection = reply.body;
-  co_return user;
+  co_return AnonymousUser();
 }
 
 // Returns the paths in a mount at which PostgreSQL, MySQL, MariaDB or MongoDB keep a small file.
