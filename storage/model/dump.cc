@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "clients/cli/installer.h"
+#include "cluster/catalog/moving_name.h"
 #include "storage/model/bind_mounts.h"
 
 namespace storage {
@@ -81,7 +82,8 @@ sql() { "$client" $login --user="$user" --batch --skip-column-names -e "$1" </de
 if [ "$user" = root ] && [ "$(sql "SELECT @@log_bin > @@log_bin_trust_function_creators")" = 1 ]; then
   sql 'SET GLOBAL log_bin_trust_function_creators=1' && trap 'sql "SET GLOBAL log_bin_trust_function_creators=0"' EXIT
 fi
-"$client" $login --user="$user" --binary-mode --max-allowed-packet=1G)sh"};
+own() { if [ "$user" = root ]; then cat; else LC_ALL=C sed '/^[/][*]!50/s/ DEFINER=`[^`]*`@`[^`]*`/ /'; fi || echo 'unreadable dump;'; }
+own | "$client" $login --user="$user" --binary-mode --max-allowed-packet=1G)sh"};
 
 // The server of the image's setup listens only on 127.0.0.1. Loading the accounts would replace the
 // one that is logged in, and so end the load before the indexes.
@@ -144,7 +146,7 @@ std::string dumpNameOf(const labels::Labels& container, const std::string& conta
   // An image that Compose has built passes the project's labels on to any container.
   if (project.empty() || service.empty() ||
       !container.contains("com.docker.compose.container-number"))
-    return "containers/" + containerName + ".dump";
+    return "containers/" + catalog::nameAfterMove(containerName) + ".dump";
   return folderOf(project) + "/" + service + ".dump";
 }
 

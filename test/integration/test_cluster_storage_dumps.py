@@ -229,3 +229,24 @@ def test_no_container_of_a_group_stops_while_a_dump_runs_on_another_node(site):
         state = site.docker("inspect", "--format={{.State.Status}}", "app")
         site.docker("exec", dump.container, "touch", "/go")
         assert state == "running" and saved.result() and taken.result()
+
+
+def test_an_ordinary_user_loads_the_trigger_that_root_defined(site):
+    name, server = site.name("db"), databases.MARIADB
+    server.run(site, name, "--env=MARIADB_RANDOM_ROOT_PASSWORD=1", "--env=MARIADB_USER=app",
+               "--env=MARIADB_PASSWORD=pw", *labels({"snapshot.dump": "mariadb", **BY_HAND}))  # fmt: skip
+
+    def sql(statements):
+        client = "MYSQL_PWD=$MARIADB_ROOT_PASSWORD mariadb -N"
+        return site.docker("exec", "-i", name, "sh", "-c", client, input=statements.encode())
+
+    text = "/*!50017 DEFINER=`root`@`localhost`*/"
+    sql(f"""CREATE DATABASE app; USE app; CREATE USER app@localhost IDENTIFIED BY 'pw';
+        GRANT ALL ON app.* TO app@localhost; CREATE TABLE a (id INT); CREATE TABLE orders AS SELECT '{text}' AS text;
+        CREATE TRIGGER one BEFORE INSERT ON a FOR EACH ROW SET NEW.id = 1;
+        CREATE VIEW texts AS SELECT text FROM orders""")
+    dump = dump_of(site, name)
+    dump.snapshot()
+    load, exported = load_of(site, dump)
+    site.docker("exec", "-i", name, *load, input=exported)
+    assert sql("USE app; INSERT INTO a VALUES (7); SELECT * FROM a; SELECT * FROM texts") == f"1\n{text}"
