@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "docker/mount_source.h"
+
 namespace storage {
 namespace {
 
@@ -12,19 +14,22 @@ void copyMembers(base::JsonWriter& json, const rapidjson::Value& from,
   }
 }
 
+// Whether clients look for a server's socket there. A dump would be loaded into the live database.
+bool isDatabaseSocket(std::string_view path) {
+  if (path.starts_with("/var/run")) path.remove_prefix(4);
+  return path == "/tmp" || path == "/run" || path == "/run/postgresql" || path == "/run/mysqld" ||
+         path == "/run/mariadb" || path == "/run/mongodb" || path.ends_with(".sock") ||
+         path.find("/.s.PGSQL.") != path.npos;
+}
+
 // Configuration and secrets are read-only files. A socket stays usable in a read-only mount.
 bool isHarmlessBind(const rapidjson::Value& mount) {
   const std::string source = std::string(base::text(mount, "Source")) + "/";
-  const std::string target = std::string(base::text(mount, "Destination")) + "/";
-  const auto isRuntimePath = [](const std::string& path) {
-    return path.ends_with(".sock/") || path.starts_with("/var/run/") || path.starts_with("/run/");
-  };
-  // The load of a dump would reach the live database through its socket's directory.
-  const bool isSocketTarget =
-      target == "/tmp/" || (isRuntimePath(target) && target.find("/run/secrets/") == target.npos);
   const bool mayHoldSockets =
-      source == "//" || source == "/var/" ||
-      ((isRuntimePath(source) || isSocketTarget) && !source.starts_with("/run/drover/tasks/"));
+      source == "//" || source == "/var/" || source.ends_with(".sock/") ||
+      source.starts_with("/var/run/") ||
+      (source.starts_with("/run/") && !source.starts_with("/run/drover/tasks/")) ||
+      isDatabaseSocket(docker::cleanSource(base::text(mount, "Destination")));
   return base::text(mount, "Type") == "bind" && !base::isTrue(mount, "RW") && !mayHoldSockets;
 }
 

@@ -93,7 +93,7 @@ Test(storage_protection, a_drill_reaches_no_data_socket_or_network_of_the_origin
               {"Type":"bind","Source":"/var/run/docker.sock","Destination":"/docker.sock"},
               {"Type":"bind","Source":"/run/postgresql","Destination":"/run/postgresql"},
               {"Type":"bind","Source":"/srv/sock","Destination":"/var/run/mysqld"},
-              {"Type":"bind","Source":"/srv/password","Destination":"/run/secrets/b"},
+              {"Type":"bind","Source":"/srv/password","Destination":"/run/config/password"},
               {"Type":"bind","Source":"/run/drover/tasks/1/0","Destination":"/run/secrets/a"}]})");
   const rapidjson::Document copy =
       base::parseJson(drillContainerBody(original, {{"data", "scratch"}}));
