@@ -305,7 +305,15 @@ RestoredVolumes::Binds RestoredVolumes::bindsOf(const std::vector<std::string>& 
 base::Task<> RestoredVolumes::keepLaterBackup(std::string name, std::string restored) {
   const Volume volume = site_.volumes.namedOrRemoved(name);
   const Snapshot newest = chooseBackup(backups_.at(volume.backupId).volume, INT64_MAX);
-  if ((newest.id == restored && isRestored(name)) || !newest.name.empty()) co_return;
+  // The backup of a group can be restored later only if all of its members keep theirs.
+  const bool isGroupRestored = std::ranges::all_of(newest.with, [this](const std::string& each) {
+    return std::ranges::none_of(snapshots_, [&](const auto& other) {
+      const Volume* member = site_.volumes.named(other.first);
+      return member && member->backupId == each && !isRestored(other.first);
+    });
+  });
+  if ((newest.id == restored && isRestored(name) && isGroupRestored) || !newest.name.empty())
+    co_return;
   Target writable = run_.target;
   writable.isReadOnly = false;
   Repository repository = co_await Repository::onTarget(site_.workers, site_.peers.self(), writable,

@@ -1,10 +1,27 @@
 #include "storage/restored_workloads.h"
 
+#include <rapidjson/pointer.h>
+
 #include "base/url.h"
 #include "storage/jobs/followers.h"
 #include "workloads/services/spec/spec_json.h"
 
 namespace storage {
+namespace {
+
+constexpr const char* heldConstraint = "node.id==awaiting-restore";
+
+// A global service cannot be scaled to 0.
+services::ServiceSpec withoutNodes(const std::string& text) {
+  services::ServiceSpec spec(text);
+  rapidjson::Value& constraints =
+      rapidjson::Pointer("/TaskTemplate/Placement/Constraints").Create(spec.json);
+  if (!constraints.IsArray()) constraints.SetArray();
+  constraints.PushBack(rapidjson::StringRef(heldConstraint), spec.json.GetAllocator());
+  return spec;
+}
+
+}  // namespace
 
 base::Task<> RestoredWorkloads::restoreService(std::string id, std::string value) {
   std::optional<services::Service> service = services::decodeService(id, 1, value);
@@ -50,10 +67,16 @@ base::Task<> RestoredWorkloads::restoreService(std::string id, std::string value
     services::setSpec(*service, spec);
     run_.job.warnings.push_back(run_.subject + " is scaled to 0, because its volume " + missing +
                                 " was not restored; when that has its data, " + scale);
+  } else if (!missing.empty() && service->asked.mode == services::Mode::global) {
+    services::setSpec(*service, withoutNodes(service->spec));
+    run_.job.warnings.push_back(
+        run_.subject + " runs on no node, because its volume " + missing +
+        " was not restored; when that has its data, run \"docker service update --constraint-rm " +
+        heldConstraint + " " + service->asked.name + "\"");
   } else if (service->asked.isScheduled) {
     if (!missing.empty()) throw std::runtime_error("its volume " + missing + " was not restored");
     service->run = {};
-  } else if (services::isJob(service->asked.mode)) {
+  } else if (services::isJob(service->asked.mode) && !service->isCompleted) {
     throw std::runtime_error("it is a job, which would run again");
   }
   co_await site_.context.store.create(services::serviceKind, id, *service);
