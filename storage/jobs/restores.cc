@@ -38,8 +38,9 @@ base::Task<> requireBytes(Worker home, uint64_t bytes) {
 base::Task<Restores::Staged> Restores::stage(std::string id, RestoreSource source,
                                              Progress progress) {
   const JobNeeds needs{.store = id};
-  OpenSource open = co_await openSource(site_, std::move(source), needs);
-  Staged staged{std::move(open.repository), std::string(storePath) + "/staging/" + id};
+  OpenSource open = co_await openSource(site_, source, needs);
+  Staged staged{std::move(open.repository), std::string(storePath) + "/staging/" + id,
+                source.snapshot.exclusions};
   const Arguments clear = words("clear", "path=" + staged.directory);
   co_await runProgram(staged.repository.worker(), clear);
   const std::string error =
@@ -58,7 +59,7 @@ base::Task<> Restores::requireRoom(Volume volume, Staged staged, uint64_t size) 
   const Worker home = co_await site_.workers.ensure(site_.peers.self(), volume.id);
   const std::string shortage = co_await errorOf(requireBytes(home, size));
   if (shortage.empty()) co_return;
-  const std::string spared = "exclude=" + exclusionsOf(volume);
+  const std::string spared = "exclude=" + exclusionsOf(volume) + staged.exclusions;
   Transfer transfer(stagedEnd(staged, spared),
                     {home, words("store=/tmp/estimate", std::string("tree=") + livePath, spared)},
                     nullptr);
@@ -111,7 +112,8 @@ base::Task<> Restores::write(std::string id, Staged staged, Progress progress) {
   const Volume volume = site_.volumes.get(id);
   const JobNeeds needs{.store = id, .volume = liveSourceOf(volume)};
   const Workers::JobWorker writer = co_await site_.workers.startJob(site_.peers.self(), needs);
-  const std::string spared = co_await sparedByRestore(site_, volume, *writer);
+  std::string spared = co_await sparedByRestore(site_, volume, *writer);
+  spared += staged.exclusions;
   Transfer transfer(stagedEnd(staged, spared),
                     {*writer, words("store=/tmp/restore", std::string("tree=") + livePath, spared)},
                     std::move(progress));
@@ -213,7 +215,8 @@ base::Task<> Restores::writeAgain(Volume volume, Progress progress) {
       co_await findSource(site_, sourceVolumeOf(site_, restore), restore.snapshot);
   bool isDirect = restore.isNew && source.snapshot.onNodes.empty();
   // The backup of an outer directory may have brought the files that this one excludes.
-  if (isDirect && !exclusionsOf(volume).empty()) {
+  if (isDirect && volume.isDirectory() &&
+      !(exclusionsOf(volume) + source.snapshot.exclusions).empty()) {
     const LocatedPath located = co_await locatePath(site_, volume.directory.path);
     isDirect = located.isEmpty;
   }

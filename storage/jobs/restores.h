@@ -23,6 +23,7 @@ class Restores {
   struct Staged {
     Repository repository;
     std::string directory;
+    std::string exclusions;  // of the snapshot, whose restore must not delete what it has left out
   };
   base::Task<Staged> stage(std::string id, RestoreSource source, Progress progress);
   base::Task<> discard(Staged staged);

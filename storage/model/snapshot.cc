@@ -6,6 +6,7 @@
 #include "base/api_error.h"
 #include "base/json.h"
 #include "base/size.h"
+#include "base/url.h"
 
 namespace storage {
 namespace {
@@ -17,6 +18,8 @@ Snapshot taggedSnapshot(const std::vector<std::string>& tags) {
     if (tag.starts_with("id=")) snapshot.id = tag.substr(3);
     if (tag.starts_with("name=")) snapshot.name = tag.substr(5);
     if (tag.starts_with("with=")) snapshot.with.push_back(tag.substr(5));
+    if (tag.starts_with("exclude="))
+      snapshot.exclusions = base::decodeQueryValue(tag.substr(8)).value_or("");
     if (tag.starts_with("at="))
       snapshot.timeMs =
           static_cast<int64_t>(std::min(base::parseCount(tag.substr(3)).value_or(0), latestMs));
@@ -46,6 +49,8 @@ std::string tagsOf(const Snapshot& snapshot, const std::string& volumeName) {
   if (isPlainName(volumeName)) tags += ",volume=" + volumeName;
   if (!snapshot.name.empty()) tags += ",name=" + snapshot.name;
   for (const std::string& each : snapshot.with) tags += ",with=" + each;
+  if (!snapshot.exclusions.empty())
+    tags += ",exclude=" + base::encodeQueryValue(snapshot.exclusions);
   if (snapshot.isManual) tags += ",manual";
   return snapshot.isDiverged ? tags + ",diverged" : tags;
 }
@@ -126,7 +131,7 @@ bool outweighsNewest(const Snapshot& dump, const SnapshotList& all) {
 void writeSnapshot(base::JsonWriter& json, const Snapshot& snapshot) {
   json.object().member("ID", snapshot.id).member("Name", snapshot.name);
   json.member("Manual", snapshot.isManual).member("Size", snapshot.size);
-  json.member("OfStack", snapshot.isOfStack);
+  json.member("OfStack", snapshot.isOfStack).member("Exclusions", snapshot.exclusions);
   json.members("Nodes", snapshot.onNodes).members("Targets", snapshot.onTargets).endObject();
 }
 
@@ -137,7 +142,8 @@ Snapshot readSnapshot(const rapidjson::Value& json) {
           .size = base::number(json, "Size"),
           .onNodes = base::textMap(json, "Nodes"),
           .onTargets = base::textMap(json, "Targets"),
-          .isOfStack = base::isTrue(json, "OfStack")};
+          .isOfStack = base::isTrue(json, "OfStack"),
+          .exclusions = std::string(base::text(json, "Exclusions"))};
 }
 
 bool isPlainName(std::string_view name) {

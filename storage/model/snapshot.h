@@ -35,6 +35,7 @@ struct Snapshot {
   std::string lackedBy = {};
   // It is being taken of a whole stack, whose volumes need not be one group. This is not stored.
   bool isOfStack = false;
+  std::string exclusions = {};  // of its directory at that time, one in each line
 
   // It has the data that a rollback has replaced.
   bool isReplaced() const { return name.starts_with(beforeRestoreName); }
