@@ -57,7 +57,7 @@ struct Parts : Foundation {
     pools.setDns([this] { return pools::Dns{zones.longestTtl(), zones.failingZone()}; });
     storage.site.runsCommand = [this](const std::string& id) { return cron.commands.runsIn(id); };
     cron.commands.isStopping = [this](const std::string& id) {
-      return storage.operations.writers.isDueToStop(id);
+      return areCommandsHeld(storage.site, id);
     };
   }
   ~Parts() {

@@ -37,6 +37,7 @@ Snapshot storedFor(const Site& site, const Volume& volume, Snapshot snapshot) {
     });
   }
   std::erase(snapshot.with, volume.backupId);
+  snapshot.exclusions = exclusionsOf(volume);
   return snapshot;
 }
 
@@ -71,7 +72,10 @@ std::vector<Volume> Snapshots::capturableGroups(const std::vector<std::string>& 
 }
 
 base::Task<> Snapshots::sync(std::vector<Volume> group) {
+  co_await awaitCommands(site_, group, nullptr);
   const base::KeyedLock::Guard lock = co_await site_.locks.acquire(captureLock, idsOf(group));
+  base::KeyedLock::Guard commands;
+  co_await holdCommands(site_, group, commands);
   // A move or a restore may have had the lock.
   if (std::ranges::any_of(group, [this](const Volume& each) {
         const Volume* now = site_.volumes.find(each.id);
@@ -152,14 +156,13 @@ base::Task<std::string> Snapshots::take(std::vector<Volume> volumes, Snapshot ki
 }
 
 // No part runs a hook or stops a container while another one waits here for a dump.
-base::Task<> Snapshots::lock(std::vector<std::string> ids, Progress progress,
-                             base::KeyedLock::Guard& repositories, base::KeyedLock::Guard& dumps,
-                             base::KeyedLock::Guard& files) {
+base::Task<> Snapshots::lock(std::vector<std::string> ids, Progress progress, Locks& held) {
   // A restore, which ends the command, must not find the locks taken meanwhile.
   co_await awaitCommands(site_, groupsOf(ids), std::move(progress));
-  repositories = co_await site_.locks.acquire(snapshotLock, ids);
-  co_await holdDumps(site_, groupsOf(ids), dumps);
-  files = co_await site_.locks.acquire(captureLock, idsOf(groupsOf(ids)));
+  held.repositories = co_await site_.locks.acquire(snapshotLock, ids);
+  co_await holdDumps(site_, groupsOf(ids), held.dumps);
+  held.files = co_await site_.locks.acquire(captureLock, idsOf(groupsOf(ids)));
+  co_await holdCommands(site_, groupsOf(ids), held.commands);
 }
 
 base::Task<> Snapshots::takePart(Progress progress, Party& party, std::string request) {
@@ -169,8 +172,8 @@ base::Task<> Snapshots::takePart(Progress progress, Party& party, std::string re
                readSnapshot(base::child(json, "Snapshot")),
                std::move(progress)};
   part.snapshot.with = base::texts(json, "Group");
-  base::KeyedLock::Guard repositories, dumps, files;
-  co_await party.inTurn(lock(part.ids, part.progress, repositories, dumps, files));
+  Locks held;
+  co_await party.inTurn(lock(part.ids, part.progress, held));
   part.group = capturableGroups(part.ids);
   if (part.group.front().isDump()) {
     part.snapshot.timeMs = base::unixTime<milliseconds>();
@@ -180,8 +183,7 @@ base::Task<> Snapshots::takePart(Progress progress, Party& party, std::string re
     co_await hooks_.around(part.group, capture(part, party));
   }
   // Syncs go on while restic reads the replicas, which apply them afterwards.
-  files.release();
-  dumps.release();
+  held.keepOnlyRepositories();
   co_await finish(part);
   // The node that schedules the group's snapshots must know of this one.
   if (!party.isAlone()) co_await errorOf(site_.context.store.awaitRecordPropagation());
@@ -292,12 +294,11 @@ base::Task<> Snapshots::finish(Capture& capture) {
 base::Task<std::string> Snapshots::verify(std::string id, std::string dataSubset,
                                           Progress progress) {
   const std::vector<std::string> ids{id};
-  base::KeyedLock::Guard repositories, dumps, files;
-  co_await lock(ids, progress, repositories, dumps, files);
+  Locks held;
+  co_await lock(ids, progress, held);
   SyncRound round(site_, progress);
   co_await syncLocked(round, capturableGroups(ids), true);
-  files.release();
-  dumps.release();
+  held.keepOnlyRepositories();
   if (!round.errors.empty()) throw std::runtime_error(round.errors.begin()->second);
   std::string result = "The replicas and the snapshots are intact.";
   for (const SyncRound::Lane& lane : round.lanes) {

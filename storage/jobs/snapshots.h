@@ -47,6 +47,12 @@ class Snapshots {
     Progress progress;
     std::vector<Saving> savings = {};
   };
+  struct Locks {
+    base::KeyedLock::Guard repositories, dumps, files, commands;
+    void keepOnlyRepositories() {
+      for (base::KeyedLock::Guard* each : {&commands, &files, &dumps}) each->release();
+    }
+  };
   struct Taken {
     std::string id;
     base::Time at;
@@ -57,9 +63,7 @@ class Snapshots {
   base::Task<> syncLocked(SyncRound& round, std::vector<Volume> group, bool verifies);
   base::Task<> syncOnce(SyncRound& round, std::vector<Volume> group, bool verifies);
   base::Task<> takePart(Progress progress, Party& party, std::string request);
-  base::Task<> lock(std::vector<std::string> ids, Progress progress,
-                    base::KeyedLock::Guard& repositories, base::KeyedLock::Guard& dumps,
-                    base::KeyedLock::Guard& files);
+  base::Task<> lock(std::vector<std::string> ids, Progress progress, Locks& held);
   base::Task<> capture(Capture& capture, Party& party);
   base::Task<> saveDirectly(Capture& capture, const SyncRound& round, std::vector<Volume> volumes);
   base::Task<> startSavings(Capture& capture, SyncRound& round);

@@ -12,6 +12,7 @@ namespace storage {
 namespace {
 
 constexpr int pauseAttempts = 4, tooLongAttempts = 2;
+constexpr const char* commandLock = "command";
 constexpr const char* stopMarkers = "stopped-";
 
 base::Task<> storeResult(base::Task<bool> task, bool& result) {
@@ -73,6 +74,20 @@ base::Task<> awaitCommands(Site& site, std::vector<Volume> volumes, Progress pro
     co_await base::sleepFor(site.context.loop, milliseconds(250));
 }
 
+base::Task<> holdCommands(Site& site, std::vector<Volume> volumes, base::KeyedLock::Guard& held) {
+  const std::vector<User> writers = co_await writersToStop(site, volumes);
+  std::vector<std::string> ids;
+  ids.reserve(writers.size());
+  for (const User& each : writers) ids.push_back(each.id);
+  held = co_await site.locks.acquire(commandLock, std::move(ids));
+  // A command can have started while the caller waited for its other locks.
+  co_await awaitCommands(site, std::move(volumes), nullptr);
+}
+
+bool areCommandsHeld(const Site& site, const std::string& container) {
+  return site.locks.isHeld(commandLock, container);
+}
+
 Writers::Writers(Site& site)
     : site_(site),
       controller_(
@@ -81,13 +96,6 @@ Writers::Writers(Site& site)
           [this] { return reconcile(); }) {}
 
 base::Task<milliseconds> Writers::hold(Hold hold, Party& party) {
-  const std::vector<User> writers = co_await writersToStop(site_, hold.volumes);
-  for (const User& each : writers) dueToStop_.insert(each.id);
-  const base::ScopeGuard allowCommands([&] {
-    for (const User& each : writers) dueToStop_.erase(dueToStop_.find(each.id));
-  });
-  // A command can have started during the sync that precedes this.
-  co_await awaitCommands(site_, hold.volumes, nullptr);
   // No part stops a container before all are ready.
   co_await party.meet();
   if (strictestConsistency(hold.volumes) != labels::Consistency::stop)

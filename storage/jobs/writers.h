@@ -32,7 +32,6 @@ class Writers {
 
   // Whether no container may start, because it would write during a capture.
   bool isStopping(const std::string& volume) const { return stopping_.contains(volume); }
-  bool isDueToStop(const std::string& container) const { return dueToStop_.contains(container); }
 
  private:
   base::Task<milliseconds> captureTogether(Hold hold, Party& party);
@@ -42,9 +41,8 @@ class Writers {
   base::Task<> reconcile();
 
   Site& site_;
-  std::multiset<std::string> stopping_;   // names of volumes
-  std::multiset<std::string> dueToStop_;  // IDs of containers
-  std::set<std::string> markers_;         // of stops that are under way
+  std::multiset<std::string> stopping_;  // names of volumes
+  std::set<std::string> markers_;        // of stops that are under way
   catalog::Controller controller_;
 };
 
@@ -53,6 +51,9 @@ base::Task<std::vector<User>> writersToStop(Site& site, std::vector<Volume> volu
 // Waits, for at most an hour, until no scheduled command runs in a container that a snapshot of
 // these volumes stops.
 base::Task<> awaitCommands(Site& site, std::vector<Volume> volumes, Progress progress);
+// The same, and no further command starts in them until `held` is released.
+base::Task<> holdCommands(Site& site, std::vector<Volume> volumes, base::KeyedLock::Guard& held);
+bool areCommandsHeld(const Site& site, const std::string& container);
 
 labels::Consistency strictestConsistency(const std::vector<Volume>& volumes);
 
