@@ -62,14 +62,6 @@ void checkRequest(const Site& site, const auto& body) {
   }
 }
 
-// Any other label would override the stricter one of a container that an admin starts later.
-bool onlyStartsProtection(const labels::Labels& added) {
-  return std::ranges::all_of(added, [](const auto& each) {
-    return each.first == labels::backupTargetLabel ||
-           (each.first == labels::snapshotScheduleLabel && each.second != "off");
-  });
-}
-
 }  // namespace
 
 int64_t requestedTimeMs(const base::RawJson& at) {
@@ -154,13 +146,16 @@ base::Task<std::string> HomeRequests::addDirectory(std::string request) {
   }
   std::set<std::string> existing;
   for (const Volume* each : site_.volumes.directoriesOn(wanted.home)) existing.insert(each->id);
-  const Adoption::LabelSource none;
-  const std::string id = co_await operations_.directories.adopt(located, none);
+  // The labels of a member who may only read it give way to those of any container.
+  const bool isReader = !asked.isAdmin && !mayMembersWrite(site_, wanted);
+  Adoption::LabelSource source;
+  if (isReader) source.labels = added;
+  const std::string id = co_await operations_.directories.adopt(located, source);
   if (!asked.isAdmin) {
     requireGrantedDirectory(site_, site_.volumes.get(id), existing.contains(id));
     co_await requireUnprotectedVolume(site_, id);
   }
-  co_await changeLabels(id, added, std::vector<std::string>());
+  if (!isReader) co_await changeLabels(id, added, std::vector<std::string>());
   co_return base::encodeJson(shownVolume(site_, site_.volumes.get(id)));
 }
 

@@ -4,6 +4,7 @@
 #include "base/rfc3339.h"
 #include "base/wall_clock.h"
 #include "docker/merge_json.h"
+#include "labels/words.h"
 #include "storage/inventory.h"
 #include "storage/jobs/directory_adoption.h"
 #include "storage/jobs/dumps.h"
@@ -89,17 +90,16 @@ std::string whyDelayPreventsFailover(const Site& site, const Volume& volume) {
          base::shortDuration(needed);
 }
 
-// `volume add` sets these two, and a user who labels the container later expects that to apply.
-void addOverriddenLabels(const Volume& volume, std::vector<std::string>& warnings) {
-  for (const char* key : {labels::snapshotScheduleLabel, labels::backupTargetLabel}) {
-    const auto set = volume.overrides.find(key), given = volume.containerLabels.find(key);
-    if (set == volume.overrides.end() || given == volume.containerLabels.end()) continue;
-    if (set->second == given->second || set->second == "off") continue;
-    std::string warning = "its container's label " + given->first;
-    warning.append("=").append(given->second).append(" is overridden by ").append(set->second);
-    warning.append("; apply it with \"docker drover volume update ").append(volume.name);
-    warnings.push_back(warning.append(" --label-rm ").append(key).append("\""));
-  }
+// `volume add` sets a daily schedule, and a user who labels the container later expects that to
+// apply.
+void addOverriddenSchedule(const Volume& volume, std::vector<std::string>& warnings) {
+  const char* key = labels::snapshotScheduleLabel;
+  const auto set = volume.overrides.find(key), given = volume.containerLabels.find(key);
+  if (set == volume.overrides.end() || given == volume.containerLabels.end()) return;
+  if (set->second != "24h" || given->second == "24h" || labels::meansOff(given->second)) return;
+  warnings.push_back("its container's schedule " + given->second +
+                     " is overridden by 24h; apply it with \"docker drover volume update " +
+                     volume.name + " --label-rm " + key + "\"");
 }
 
 std::vector<std::string> warningsOf(const Site& site, const Volume& volume,
@@ -107,7 +107,7 @@ std::vector<std::string> warningsOf(const Site& site, const Volume& volume,
   std::vector<std::string> all;
   if (volume.removed) return all;
   for (const auto& [subject, warning] : status.warnings) all.push_back(warning);
-  addOverriddenLabels(volume, all);
+  addOverriddenSchedule(volume, all);
   if (volume.isDirectory()) addNestedMounts(site, volume, all);
   if (volume.isDump()) addFurtherSources(site, volume, all);
   if (!site.peers.find(volume.home) && !volume.isDump())

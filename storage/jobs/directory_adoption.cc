@@ -32,6 +32,18 @@ bool isPrivileged(const Site& site, const User& user) {
          (user.labels.contains(labels::protectedLabel) || objects->isPrivileged(user.id));
 }
 
+void requireWritableForLabels(const Site& site, const Volume& directory,
+                              const std::string& source) {
+  try {
+    requireGrantedDirectory(site, directory, true);
+  } catch (const base::ApiError& error) {
+    throw base::ApiError(403, "the storage labels of " + source +
+                                  " do not apply, because a member could have created it, and " +
+                                  error.what() +
+                                  "; an admin can give it the label io.drover.protected=true");
+  }
+}
+
 }  // namespace
 
 std::vector<UnprotectedDirectory> unprotectedDirectories(const Site& site) {
@@ -102,6 +114,8 @@ void DirectoryAdoption::prefer(Wanted& known, Wanted other, const Volume* object
   };
   if (rankOf(other) > rankOf(known)) std::swap(known, other);
   if (other.source.labels != known.source.labels) known.source.overruled = other.source.name;
+  known.rivals.merge(other.rivals);
+  if (other.source.name != known.source.name) known.rivals.insert(other.source.name);
 }
 
 // The newest container of each service speaks for it.
@@ -162,6 +176,28 @@ std::string DirectoryAdoption::selectorOf(const Volume& directory) const {
   return {};
 }
 
+// A stack and a Compose project remove and start their containers one by one. The labels that were
+// overruled must not take over in between, because they would then count as the first.
+bool DirectoryAdoption::mustWaitToTakeOver(const Volume& directory, const Wanted& wanted,
+                                           const Survey& found) {
+  constexpr std::chrono::minutes takeOverAfter(10);
+  if (found.sources.contains(directory.labelSource)) {
+    if (!wanted.source.overruled.empty())
+      rivals_[directory.id].sources.insert(wanted.rivals.begin(), wanted.rivals.end());
+    if (rivals_.contains(directory.id)) rivals_[directory.id].aloneSince.reset();
+    return false;
+  }
+  const auto rivals = rivals_.find(directory.id);
+  if (rivals == rivals_.end()) return false;
+  std::optional<base::Time>& since = rivals->second.aloneSince;
+  if (!rivals->second.sources.contains(wanted.source.name)) {
+    since.reset();
+    return false;
+  }
+  if (!since) since = site_.context.loop.now();
+  return site_.context.loop.now() < *since + takeOverAfter;
+}
+
 void DirectoryAdoption::reconcile() {
   const std::vector<const Volume*> existing = site_.volumes.directoriesOn(site_.peers.self());
   const std::optional<cluster::Node> self = site_.peers.find(site_.peers.self());
@@ -173,6 +209,7 @@ void DirectoryAdoption::reconcile() {
   if (!areLinksCurrent(site_)) chores_.run("follow the links of bind mounts", followLinks(site_));
   const Survey found = survey();
   std::erase_if(examined_, [&](const auto& each) { return !found.wanted.contains(each.first); });
+  std::erase_if(rivals_, [this](const auto& each) { return !site_.volumes.find(each.first); });
   std::map<const Volume*, Wanted> selected;
   for (const auto& [path, wanted] : found.wanted) {
     if (const Volume* object = objectAt(path)) {
@@ -193,6 +230,12 @@ void DirectoryAdoption::reconcile() {
     Wanted& wanted = selected[each];
     if (!isSelected && found.sources.contains(each->labelSource))
       wanted.container = found.sources.at(each->labelSource);
+    if (mustWaitToTakeOver(*each, wanted, found)) {
+      site_.reports.setWarning(each->id, "labels",
+                               "the storage labels of " + wanted.source.name + " apply once " +
+                                   each->labelSource + " has been gone for ten minutes");
+      continue;
+    }
     const std::string& overruled = wanted.source.overruled;
     site_.reports.setWarning(each->id, "labels",
                              overruled.empty() ? ""
@@ -214,14 +257,7 @@ void DirectoryAdoption::reconcile() {
 base::Task<> DirectoryAdoption::relabel(std::string id, Wanted wanted) {
   const bool isRestricted = co_await mayBeOfMember(site_, wanted.container);
   if (isRestricted) {
-    try {
-      requireGrantedDirectory(site_, site_.volumes.get(id), true);
-    } catch (const base::ApiError& error) {
-      throw base::ApiError(403, "the storage labels of " + wanted.source.name +
-                                    " do not apply, because a member could have created it, and " +
-                                    error.what() +
-                                    "; an admin can give it the label io.drover.protected=true");
-    }
+    requireWritableForLabels(site_, site_.volumes.get(id), wanted.source.name);
     co_await requireUnprotectedVolume(site_, id);
   }
   co_await adoption_.relabel(std::move(id), std::move(wanted.source));
@@ -245,6 +281,8 @@ base::Task<> DirectoryAdoption::examine(std::string path, Wanted wanted) {
     directory.name = directoryName(site_, located.directory.path);
     defineDirectory(directory, located.directory);
     const bool isRestricted = co_await mayBeOfMember(site_, wanted.container);
+    if (isRestricted && !onlyStartsProtection(wanted.source.labels))
+      requireWritableForLabels(site_, directory, wanted.source.name);
     if (isRestricted)
       co_await catalog::requireUnprotected(site_.context.restrictions,
                                            containersAt(site_, directory));

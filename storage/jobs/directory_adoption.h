@@ -40,6 +40,7 @@ class DirectoryAdoption {
     bool isExplicit = false, isPrivileged = false, isWriter = false;
     int64_t created = 0;
     std::vector<std::string> outer = {};  // the container's selected paths above it
+    std::set<std::string> rivals = {};    // the other sources that select the directory
   };
   struct Survey {
     std::map<std::string, Wanted> wanted;  // by path
@@ -50,6 +51,7 @@ class DirectoryAdoption {
   void noteState(const std::string& id, const catalog::ContainerFacts& facts);
   Survey survey() const;
   const Volume* objectAt(const std::string& path) const;
+  bool mustWaitToTakeOver(const Volume& directory, const Wanted& wanted, const Survey& found);
   void reconcile();
   base::Task<> examine(std::string path, Wanted wanted);
   base::Task<> relabel(std::string id, Wanted wanted);
@@ -63,6 +65,11 @@ class DirectoryAdoption {
     std::string realPath;
   };
   std::map<std::string, Examined> examined_;  // the paths without an object of their own
+  struct Rivals {
+    std::set<std::string> sources;
+    std::optional<base::Time> aloneSince;  // without the source whose labels apply
+  };
+  std::map<std::string, Rivals> rivals_;  // by the ID of a directory whose selectors have differed
   std::set<std::string> published_;
   std::set<std::string> running_;  // the IDs of this node's containers with bind mounts
   Chores chores_;

@@ -4,6 +4,7 @@
 #include "access/allowlist/inspections.h"
 #include "cluster/catalog/unprotected.h"
 #include "docker/mount_source.h"
+#include "labels/words.h"
 #include "storage/jobs/dumps.h"
 
 namespace storage {
@@ -30,6 +31,18 @@ void requireGrantedDirectory(const Site& site, const Volume& volume, bool writes
   const allowlist::Verdict verdict =
       judgeDirectory(volume, site.context.restrictions.rules, writes);
   if (!verdict.isAllowed()) throw base::ApiError(403, verdict.refusal);
+}
+
+bool mayMembersWrite(const Site& site, const Volume& directory) {
+  return judgeDirectory(directory, site.context.restrictions.rules, true).isAllowed();
+}
+
+bool onlyStartsProtection(const labels::Labels& given) {
+  return std::ranges::all_of(given, [](const auto& each) {
+    return (each.first == labels::backupTargetLabel ||
+            each.first == labels::snapshotScheduleLabel) &&
+           !labels::meansOff(each.second);
+  });
 }
 
 std::vector<allowlist::Reference> containersAt(const Site& site, const Volume& volume) {

@@ -16,6 +16,10 @@ allowlist::Verdict judgeDefinition(const Volume& volume, const allowlist::Rules&
 // A directory needs the exception bind=PATH, also for the path that its links lead to.
 // Throws base::ApiError with status 403. Does nothing for other kinds.
 void requireGrantedDirectory(const Site& site, const Volume& volume, bool writes);
+bool mayMembersWrite(const Site& site, const Volume& directory);
+// Whether the labels set nothing but a schedule and a target. That is all that a member who may
+// only read a directory can set, because other labels lose files or stop containers.
+bool onlyStartsProtection(const labels::Labels& given);
 // Returns the containers that a snapshot of the directory pauses, or that have the dump's database.
 std::vector<allowlist::Reference> containersAt(const Site& site, const Volume& volume);
 

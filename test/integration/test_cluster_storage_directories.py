@@ -480,3 +480,78 @@ def test_a_schedule_that_volume_add_hides_is_reported(site, folder):
     app.awaits(lambda status: "--label-rm io.drover.snapshot.schedule" in str(status["Warnings"]), "the warning")
     site.drover("volume", "update", name, "--label-rm", "io.drover.snapshot.schedule")
     assert app.status()["Policy"]["io.drover.snapshot.schedule"] == "1h" and "overridden" not in str(app.status())
+
+
+def test_a_restore_spares_what_its_snapshot_has_left_out(site, folder):
+    (folder / "media").mkdir()
+    (folder / "media/photo").write_text("photo")
+    app = Bound(site, folder, SELECTS | {"snapshot.exclude": "/data/media,*.a b"})
+    app.snapshot()
+    app.update({"snapshot.exclude": "*.tmp"})
+    app.sh("touch /data/new '/data/x.a b'")
+    app.do("restore", "--force")
+    assert set(tree(folder)) == {".", "media", "media/photo", "x.a b"}
+
+
+def test_overruled_labels_do_not_take_over_while_an_application_stops(site, folder):
+    app = Bound(site, folder, SELECTS | {"snapshot.exclude": "*.tmp"})
+    policy = app.awaits(bool, "the directory's object")["Policy"]
+    site.docker("run", "-d", "--init", f"-v{folder}:/data", *labels({"node": site.nodes[-1].name, **SELECTS}),
+                "busybox", "sleep", "1d")  # fmt: skip
+    app.awaits(lambda status: "do not apply" in str(status["Warnings"]), "the warning")
+    site.docker("rm", "--force", app.container)
+    assert app.awaits(lambda status: "ten minutes" in str(status["Warnings"]), "the wait")["Policy"] == policy
+
+
+def test_the_container_of_a_member_who_may_only_read_sets_no_exclusion(site, folder):
+    site.form(*access.ACCESS_ARGS)
+    site.broken = True
+    access.allow(site.via, "default", f"bind={folder}:ro")
+    member = plugin.with_plugin(access.account(site.via, "ci", "member"))
+    given = {"node": site.nodes[-1].name, "snapshot.paths": "/data", "snapshot.exclude": "*.db"}
+    member.docker("run", "-d", "--init", f"-v{folder}:/data:ro", *labels(given), "busybox", "sleep", "1d")
+    eventually(lambda: "may not write to" in site.drover("volume", "ls", "--all", "--format=json"),
+               lambda: site.drover("volume", "ls"))  # fmt: skip
+
+    name = f"{site.nodes[-1].name}:{folder}"
+    member.docker("drover", "volume", "add", name, "--label=snapshot.schedule=0 0 29 2 *")
+    site.docker("tag", "busybox", "trusted")
+    site.docker("run", "-d", "--init", f"-v{folder}:/data", *labels(given | {"snapshot.schedule": "1h"}),
+                "trusted", "sleep", "1d")  # fmt: skip
+    Volume(site, name).awaits(lambda status: status["Policy"]["io.drover.snapshot.schedule"] == "1h", "its schedule")
+
+
+def test_a_cluster_restore_starts_a_service_whose_job_has_completed(site, lab, folder, tmp_path):
+    target = Directory(lab, tmp_path)
+    key = site.drover("backup", "target", "add", "offsite", target.url)
+    create = ("service", "create", "--quiet", "--init", "--no-resolve-image")
+    site.docker(*create, "--name=migrate", "--mode=replicated-job", f"--mount=type=bind,src={folder},dst=/out",
+                "busybox", "sh", "-c", "echo run >>/out/runs")  # fmt: skip
+    site.docker(*create, "--name=app", "--label=io.drover.depends-on=migrate", "busybox", "sleep", "1d")
+    site.app({"backup.target": "offsite"}).snapshot("--backup")
+
+    site.destroy()
+    site.drover("backup", "restore-cluster", target.url, "--key-file=-", input=key.encode())
+    eventually(lambda: site.docker("ps", "--quiet", "--filter=name=app.1"), "the service runs")
+    assert (folder / "runs").read_text() == "run\n"
+
+
+def test_a_directory_that_a_cluster_restore_left_alone_can_be_restored_with_its_group(site, lab, folder, tmp_path):
+    target = Directory(lab, tmp_path)
+    key = site.drover("backup", "target", "add", "offsite", target.url)
+    (folder / "page").write_text("saved")
+    app = Bound(site, folder, {"snapshot.paths": "/data", "backup.target": "offsite"}, "--volume=blog:/blog")
+    site.docker("service", "create", "--quiet", "--init", "--no-resolve-image", "--name=web", "--mode=global",
+                f"--mount=type=bind,src={folder},dst=/data", f"--constraint=node.hostname=={site.nodes[-1].name}",
+                "busybox", "sleep", "1d")  # fmt: skip
+    Volume(site, "blog").awaits(bool, "the volume's object")
+    app.do("snapshot", "--backup")
+
+    site.destroy()
+    (folder / "page").write_text("other")
+    warnings = plugin.run(site.via, "backup", "restore-cluster", target.url, "--key-file=-", "--take-over",
+                          input=key.encode(), timeout=300)[1]  # fmt: skip
+    assert "the newest backup of volume blog is kept" in warnings and "service web runs on no node" in warnings
+    assert site.docker("service", "ps", "--quiet", "web") == ""
+    site.docker("service", "update", "--quiet", "--constraint-rm=node.id==awaiting-restore", "web", timeout=120)
+    assert site.docker("service", "ps", "--quiet", "web")
