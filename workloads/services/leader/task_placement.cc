@@ -9,7 +9,6 @@
 #include "workloads/services/plan/unplaced.h"
 #include "workloads/services/spec/constraint.h"
 #include "workloads/services/spec/shared_directory.h"
-#include "workloads/services/spec/spec_json.h"
 
 namespace services {
 namespace {
@@ -74,21 +73,12 @@ DirectoryUser directoryUserOf(const Service& service, const TaskBook& tasks,
   return user;
 }
 
-// A volume of the stack has the stack's name in front, as its services do.
-bool hasVolumeOfOthers(const Service& service, const std::vector<const Service*>& siblings) {
-  const rapidjson::Document spec = base::parseJson(service.spec);
-  const std::string stack(base::text(part(spec, "Labels"), "com.docker.stack.namespace"));
-  return std::ranges::any_of(namedVolumesOf(service), [&](const std::string& volume) {
-    return !volume.starts_with(stack + "_") ||
-           std::ranges::any_of(siblings, [&volume](const Service* each) {
-             return namedVolumesOf(*each).contains(volume);
-           });
-  });
-}
-
 // Of a node that is down or starting, only the name and the ID are sure to be known.
-bool namesNode(const labels::Rule& rule) {
-  return rule.field == "node.name" || rule.field == "node.id";
+labels::Policy namesOnly(labels::Policy policy) {
+  std::erase_if(policy.constraints, [](const labels::Rule& each) {
+    return each.field != "node.name" && each.field != "node.id";
+  });
+  return policy;
 }
 
 labels::Policy withConstraints(labels::Policy policy, const std::vector<std::string>& constraints) {
@@ -157,21 +147,21 @@ TaskPlacement::Choice TaskPlacement::choose(const Service& service, const Task& 
 TaskPlacement::Choice TaskPlacement::chooseForRun(const Service& service, const Task& task,
                                                   labels::Policy policy, const std::string& home,
                                                   const std::string& volumeHome) {
-  const std::vector<const Service*> siblings = siblingsOf(service, directory_);
   std::vector<DirectoryUser> users;
-  users.reserve(siblings.size());
-  for (const Service* each : siblings) users.push_back(directoryUserOf(*each, tasks_, homes_));
+  for (const Service* each : siblingsOf(service, directory_))
+    users.push_back(directoryUserOf(*each, tasks_, homes_));
   RunTies ties = runTiesOf(hostDirectoriesOf(service.spec), users);
-  labels::Policy own = withConstraints({}, service.asked.constraints);
-  const std::set<std::string> allowed = scheduler_.fitting(own).keeping;
-  std::erase_if(own.constraints, std::not_fn(namesNode));
-  const std::set<std::string> named = scheduler_.fitting(own).keeping;
-  if (!std::ranges::all_of(own.constraints, labels::isNegative)) ties.constraints.clear();
+  const labels::Policy own = withConstraints({}, service.asked.constraints),
+                       ownNames = namesOnly(own);
+  if (!std::ranges::all_of(ownNames.constraints, labels::isNegative)) ties.constraints.clear();
   policy = withConstraints(std::move(policy), ties.constraints);
+  const std::set<std::string> allowed = scheduler_.fitting(own).keeping;
+  const std::set<std::string> named = scheduler_.fitting(ownNames).keeping;
 
   std::vector<DirectoryWriter> writers = onNodes(ties.sources, named);
   // Jobs that save different volumes to one path each have that directory on their own node.
-  if (writers.empty() && (volumeHome.empty() || !hasVolumeOfOthers(service, siblings)))
+  if (writers.empty() && !ties.fixedPeers.empty() &&
+      !homes_.mountsApplicationVolume(service, volumeHome))
     writers = onNodes(ties.fixedPeers, allowed);
   const auto apart =
       std::ranges::adjacent_find(writers, std::not_equal_to(), &DirectoryWriter::node);
@@ -189,7 +179,8 @@ TaskPlacement::Choice TaskPlacement::chooseForRun(const Service& service, const 
   if (node.empty() && volumeHome.empty()) {
     writers = onNodes(ties.freePeers, allowed);
     if (!writers.empty()) node = writers.front().node;
-    if (named.contains(home)) node = home;
+    const labels::Policy allNames = namesOnly(withConstraints(own, ties.constraints));
+    if (scheduler_.fitting(allNames).keeping.contains(home)) node = home;
   }
   if (node.empty() && ties.constraints.empty()) return {};
   const bool mayFollow = volumeHome.empty() && !isTied && !ties.constraints.empty();

@@ -118,6 +118,20 @@ bool VolumeHomes::evicts(const Service& service, const Task& task) const {
   });
 }
 
+bool VolumeHomes::mountsApplicationVolume(const Service& service, const std::string& node) const {
+  const std::optional<cluster::NodeId> id = cluster::NodeId::parse(node);
+  if (!id) return false;
+  for (const std::string& volume : namedVolumesOf(service)) {
+    for (const auto* entry : volumes::usersOn(parts_.index, *id, volume)) {
+      if (!catalog::findLabel(entry->second.labels, label::taskId)) return true;
+    }
+    for (const auto& [otherId, other] : parts_.directory.services()) {
+      if (!other.asked.isScheduled && namedVolumesOf(other).contains(volume)) return true;
+    }
+  }
+  return false;
+}
+
 std::string VolumeHomes::whyItStays(const catalog::ContainerIndex::Entry& container) const {
   const std::optional<Task> task = taskOf(container.first, container.second, {});
   const Service* service = task ? parts_.directory.service(task->service).object : nullptr;

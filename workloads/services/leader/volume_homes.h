@@ -43,6 +43,8 @@ class VolumeHomes : public orchestrator::TaskPins {
   bool failsOver(const Service& service) const;
   // Whether a volume of the task is being moved or restored, or has a new home.
   bool evicts(const Service& service, const Task& task) const;
+  // Whether something other than a scheduled job uses one of the service's volumes on that node.
+  bool mountsApplicationVolume(const Service& service, const std::string& node) const;
   std::string whyItStays(const catalog::ContainerIndex::Entry& container) const override;
 
   struct Home {
