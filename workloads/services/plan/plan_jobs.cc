@@ -1,6 +1,7 @@
 // Jobs: every place is to have one task that ends well, once for each version of the service.
 
 #include <algorithm>
+#include <utility>
 
 #include "workloads/services/plan/places.h"
 
@@ -25,6 +26,16 @@ Plan planJob(const Service& service, const Places& all, const PlanNodes& nodes, 
       service.run.isActive && std::ranges::any_of(nodes, [](const auto& each) {
         return !each.second.hasReported && !each.second.isLost;
       });
+  // The run does not store its nodes, so any node without a task may be one whose container is
+  // gone.
+  const auto hasRun = [&service](const auto& each) {
+    return std::ranges::any_of(each.second.tasks, [&service](const Task* task) {
+      return task->iteration == service.iteration;
+    });
+  };
+  const bool hasLostTask =
+      isGlobal(service.asked.mode) && service.run.isActive &&
+      std::cmp_less(std::ranges::count_if(all, hasRun), service.run.placedSlots);
   std::vector<PlaceKey> open;
   for (auto& [key, place] : places) {
     auto isOfNow = [&](const Task* task) { return task->iteration == service.iteration; };
@@ -72,7 +83,7 @@ Plan planJob(const Service& service, const Places& all, const PlanNodes& nodes, 
     }
     bool hasEnded = !latest.tasks.empty() && isWanted(*latest.tasks.front());
     if (!hasEnded) {
-      if (isEligible && !isRunOnce(service, key.first, place)) open.push_back(key);
+      if (isEligible && !hasLostTask && !isRunOnce(service, key.first, place)) open.push_back(key);
       continue;
     }
     std::optional<Instant> again = restartOf(service.asked.restart, latest, true);
