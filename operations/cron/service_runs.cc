@@ -72,12 +72,12 @@ uint64_t placedSlotsOf(const services::Service& service,
   return placed;
 }
 
-// A run that was made up at the end of its window still gets a moment to find a node. A global job
-// must not stay active for a node without room, because the other nodes would skip their next runs.
+// A run that was made up at the end of its window still gets a moment to find a node. A run must
+// not stay active for one task without a node, because the other tasks would skip their next runs.
 bool lacksNode(const services::Service& service, const std::vector<const services::Task*>& tasks) {
   constexpr int64_t placeSeconds = 10;
   const services::ScheduledRun& run = service.run;
-  if (run.scheduledAt == 0 || base::unixTime() - run.startedAt <= placeSeconds) return false;
+  if (base::unixTime() - run.startedAt <= placeSeconds) return false;
   const auto isPending = [](const services::Task* each) {
     return each->state == services::State::pending;
   };
@@ -85,13 +85,15 @@ bool lacksNode(const services::Service& service, const std::vector<const service
   const auto isStuck = [&](const services::Task* each) {
     return isLive(*each) && isPending(each) && !each->error.empty();
   };
-  return isGlobal(service.asked.mode) && placedSlotsOf(service, tasks) >= run.placedSlots &&
-         std::ranges::any_of(tasks, isStuck) && std::ranges::all_of(tasks, [&](const auto* each) {
-           return isStuck(each) || !isLive(*each);
-         });
+  return placedSlotsOf(service, tasks) >= run.placedSlots && std::ranges::any_of(tasks, isStuck) &&
+         std::ranges::all_of(tasks,
+                             [&](const auto* each) { return isStuck(each) || !isLive(*each); });
 }
 
-Run missedRun(const Run& run) {
+Run missedRun(const Run& run, const std::vector<const services::Task*>& tasks) {
+  if (std::ranges::any_of(tasks,
+                          [](const services::Task* each) { return !each->container.empty(); }))
+    return endedRun(run, state::failed, "one of its tasks found no node in time: " + run.error);
   return endedRun(run, state::missed,
                   "no node could run it in time" + (run.error.empty() ? "" : ": " + run.error));
 }
@@ -176,7 +178,7 @@ std::optional<Run> ServiceRuns::displacedBy(const Job& job, const Run& next) con
   if (next.scheduledAt != 0) {
     if (std::ranges::none_of(tasks, std::bind_front(&ServiceRuns::isUnderWay, this)))
       throw base::ApiError(409, "the result of run " + earlier->id + " was not known yet");
-    if (lacksNode(service, tasks)) return missedRun(*earlier);
+    if (lacksNode(service, tasks)) return missedRun(*earlier, tasks);
   }
   if (!job.asked.replaces) return std::nullopt;
   return endedRun(*earlier, state::replaced, "the next run has replaced it");
@@ -260,9 +262,9 @@ void ServiceRuns::reconcile() {
     } else if (job.isStopped && service.run.placedSlots == 0 &&
                placedSlotsOf(service, tasks) == 0) {
       run = endedRun(*run, state::skipped, "its stack was stopped before it had a node");
-    } else if (!isIncomplete && lacksNode(service, tasks) &&
+    } else if (!isIncomplete && service.run.scheduledAt != 0 && lacksNode(service, tasks) &&
                isMissed(job.asked, service.run.scheduledAt, base::unixTime())) {
-      run = missedRun(*run);
+      run = missedRun(*run, tasks);
     } else if (outcome.hasEnded) {
       run = endedRun(*run, state::succeeded);
       run->exitCode = 0;
