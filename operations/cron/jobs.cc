@@ -213,8 +213,12 @@ std::vector<allowlist::Reference> Jobs::ownersOf(const Job& job) const {
   std::vector<allowlist::Reference> owners;
   if (!job.service.empty()) owners.push_back({Kind::service, job.service, ""});
   // A task of an earlier revision can be protected although its service no longer is.
+  // The output of an active run includes that of its tasks that have ended.
+  const services::Service* service =
+      job.isCommand() ? nullptr : services_.service(job.service).object;
   for (const auto& [id, task] : services_.tasksOf(job.service)) {
-    if (!task.container.empty() && isLive(task))
+    const bool isOfRun = service && service->run.isActive && task.iteration == service->iteration;
+    if (!task.container.empty() && (isLive(task) || isOfRun))
       owners.push_back({Kind::container, task.container, ""});
   }
   for (const std::string& each : job.containers) owners.push_back({Kind::container, each, ""});

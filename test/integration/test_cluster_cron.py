@@ -709,7 +709,7 @@ def test_a_node_without_room_does_not_stop_a_global_job_on_the_others(site):
                 "busybox", "sleep", "1d")  # fmt: skip
     site.docker(*SERVICE, "--detach", "--mode=global-job", "--name=each", half, *labels({"cron.schedule": "15s"}),
                 "busybox", "true")  # fmt: skip
-    assert "insufficient" in await_runs(site, "each", "missed", 2)[-1]["Error"]
+    assert "insufficient" in await_runs(site, "each", "failed", 2)[-1]["Error"]
 
 
 def test_a_container_that_moves_has_one_job(site):
@@ -723,3 +723,70 @@ def test_a_container_that_moves_has_one_job(site):
     assert site.drover("cron", "ls", "--quiet") == name
     site.docker("exec", successor, "touch", "/up")
     eventually(lambda: history(site, name)[-1]["Node"] not in ("", old), lambda: history(site, name))
+
+
+def test_a_job_with_a_volume_of_its_own_waits_for_the_job_that_writes_its_directory(site, tmp_path):
+    site.docker(*SERVICE, "--label=com.docker.stack.namespace=shop", "--name=shop_upload", "--mode=replicated-job",
+                "--mount=type=volume,src=cache,dst=/cache", f"--mount=type=bind,src={tmp_path},dst=/dumps",
+                *labels({"cron.schedule": "off"}), "busybox", "true")  # fmt: skip
+    site.drover("cron", "run", "shop_upload")
+    home = next(node for node in site.nodes if node.name != history(site, "shop_upload")[0]["Node"])
+    stack_service(site, "dump", tmp_path, "dumps", home)
+    site.drover("cron", "run", "shop_dump")
+    await_wait(site, "shop_upload", f"its bind mount is on node {home.name}")
+
+
+def test_a_job_service_follows_a_global_writer_away_from_a_drained_node(site, tmp_path):
+    site.broken = True
+    old, new = (f"node.hostname=={node.name}" for node in site.nodes[1:])
+    site.docker(*SERVICE, "--label=com.docker.stack.namespace=shop", "--name=shop_app", "--mode=global",
+                f"--mount=type=bind,src={tmp_path},dst=/data", f"--constraint={old}", "busybox", "sleep", "1d")
+    stack_service(site, "clean", tmp_path, "data")
+    assert site.drover("cron", "run", "shop_clean") == site.nodes[1].name
+    site.docker("node", "update", "--availability=drain", site.nodes[1].name)
+    site.docker("service", "update", "--detach", f"--constraint-rm={old}", f"--constraint-add={new}", "shop_app")
+    assert site.drover("cron", "run", "shop_clean") == site.nodes[2].name
+
+
+def test_a_slot_without_a_node_does_not_stop_the_other_slots(site):
+    site.docker(*SERVICE, "--detach", "--mode=replicated-job", "--name=shards", "--replicas=2",
+                "--mount=type=volume,src=shard{{.Task.Slot}},dst=/data", "--replicas-max-per-node=1",
+                *labels({"cron.schedule": "15s"}), "busybox", "sleep", "2")  # fmt: skip
+    site.broken = True
+    site.docker("node", "update", "--availability=pause", await_runs(site, "shards", "succeeded")[0]["Node"])
+    assert "found no node" in await_runs(site, "shards", "failed", 2)[-1]["Error"]
+
+
+def test_the_output_of_a_run_stays_protected_if_its_service_changes_meanwhile(site, tmp_path):
+    site.form(*access.ACCESS_ARGS)
+    site.broken = True
+    script = "echo secret; touch /out/started; until [ -e /out/go ]; do sleep 0.1; done"
+    member = plugin.with_plugin(access.account(site.via, "ci", "member"))
+    site.docker("tag", "busybox", "trusted")
+    site.docker(*SERVICE, "--mode=replicated-job", "--name=report", f"--mount=type=bind,src={tmp_path},dst=/out",
+                *labels({"cron.schedule": "off"}), "trusted", "sh", "-c", script)  # fmt: skip
+    site.drover("cron", "run", "--detach", "report")
+    eventually((tmp_path / "started").exists, "the run has started")
+    site.docker("service", "update", "--detach", "--mount-rm=/out", "--args=true", "report")
+    (tmp_path / "go").touch()
+    await_runs(site, "report", "succeeded")
+    assert b"secret" not in member.cli("drover", "cron", "logs", "report").stdout
+
+
+def test_a_global_run_is_not_repeated_where_its_container_was_pruned(site, tmp_path):
+    site.broken = True
+    slow = site.nodes[2].name
+    script = f"echo $NODE >>/out/runs; [ $NODE != {slow} ] || until [ -e /out/go ]; do sleep 0.1; done"
+    site.docker(*SERVICE, "--mode=global-job", "--name=each", f"--mount=type=bind,src={tmp_path},dst=/out",
+                "--env=NODE={{.Node.Hostname}}", *labels({"cron.schedule": "off"}), "busybox", "sh", "-c", script)
+    site.drover("cron", "run", "--detach", "each")
+    eventually(lambda: site.docker("service", "ps", "each", "--format={{.CurrentState}}").count("Complete") == 2,
+               "two tasks have ended")  # fmt: skip
+    time.sleep(2)  # The leader stores how many tasks have a node.
+    site.kill(*site.nodes)
+    for node in site.nodes:
+        node.direct.docker("container", "prune", "--force")
+        node.start()
+    (tmp_path / "go").touch()
+    await_runs(site, "each", "failed")
+    assert len((tmp_path / "runs").read_text().split()) == 3
