@@ -7,6 +7,7 @@
 #include "base/url.h"
 #include "base/wall_clock.h"
 #include "cluster/agent/environments.h"
+#include "docker/status_text.h"
 
 namespace logs {
 namespace {
@@ -51,6 +52,27 @@ std::map<std::string, std::string> keptLabels(const catalog::LabelList& all) {
     }
   }
   return kept;
+}
+
+using Container = std::pair<std::string, catalog::ContainerFacts>;
+
+// A container that has a successor on another node has left the index, so its engine is asked.
+base::Task<std::optional<Container>> ownContainer(catalog::Context& context,
+                                                  std::string reference) {
+  const auto* entry = context.index.find(reference).entry;
+  if (entry && entry->second.owner == context.nodes.self())
+    co_return Container(entry->first, entry->second);
+  const catalog::NodeReply reply =
+      co_await context.nodeClient.inspect(catalog::NodeClient::here(), std::move(reference));
+  if (!reply.done) co_return std::nullopt;
+  const rapidjson::Document json = base::parseJson(reply.body);
+  const std::string_view name = base::text(json, "Name");
+  catalog::ContainerFacts facts;
+  facts.names.emplace_back(name.substr(name.starts_with('/') ? 1 : 0));
+  facts.created = docker::parseTime(base::text(json, "Created")) / 1'000'000'000;
+  for (const auto& each : base::textMap(base::child(json, "Config"), "Labels"))
+    facts.labels.emplace_back(each.first, each.second);
+  co_return Container(base::text(json, "Id"), std::move(facts));
 }
 
 }  // namespace
@@ -99,8 +121,9 @@ base::Task<> Keeper::announceProtected(std::string key) {
 }
 
 base::Task<> Keeper::beforeRemoval(std::string object) {
-  const auto* entry = context_.index.find(base::decodePath(object).value_or(object)).entry;
-  if (!entry || entry->second.owner != context_.nodes.self() || !isKept(entry->second)) co_return;
+  std::string reference = base::decodePath(object).value_or(object);
+  const std::optional<Container> entry = co_await ownContainer(context_, std::move(reference));
+  if (!entry || !isKept(entry->second)) co_return;
   const auto [found, isNew] = readings_.try_emplace(entry->first, std::make_shared<Reading>());
   const std::shared_ptr<Reading> reading = found->second;
   if (isNew) {
@@ -124,7 +147,9 @@ base::Task<> Keeper::beforeRemoval(std::string object) {
 // Without members, nothing is examined, and the log stays with the admins.
 base::Task<std::string> Keeper::memberEnvironmentOf(KeptLog log) {
   catalog::ProtectedObjects* objects = context_.restrictions.protectedObjects;
-  if (!objects || !context_.restrictions.hasNonAdmins) co_return std::string();
+  const auto* entry = context_.index.find(log.id).entry;
+  if (!objects || !context_.restrictions.hasNonAdmins || !entry || entry->first != log.id)
+    co_return std::string();
   const allowlist::Reference container{allowlist::Reference::Kind::container, log.id, ""};
   const std::string project = log.labels[projectLabel], key = keyOf(project);
   try {
