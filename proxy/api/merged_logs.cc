@@ -106,6 +106,10 @@ void MergedLogs::prepend(KeptLogCalls& calls, std::vector<KeptSource> kept) {
   if (!query_.has("tail") || query_.number("tail") != 0) kept_ = std::move(kept);
 }
 
+void MergedLogs::warn(const std::string& details, const std::string& text) {
+  appendLogLine(warnings_, format_, 2, base::rfc3339Now(), details, text + "\n");
+}
+
 // The response has begun, so an error can only be a line of it.
 base::Task<> MergedLogs::fetchKept(KeptSource source, std::optional<std::string>& frames) {
   std::string out;
@@ -154,6 +158,7 @@ base::Task<> MergedLogs::run(Exchange& exchange, std::string_view common,
           (format_.isTerminal || isOld ? "raw" : "multiplexed") + "-stream\r\n";
   base::appendDate(head);
   head += "Connection: close\r\nTransfer-Encoding: chunked\r\n\r\n";
+  if (!warnings_.empty()) head += base::httpChunk(warnings_);
   co_await exchange.stream->write(head);
   co_await sendKept(exchange);
 

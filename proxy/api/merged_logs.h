@@ -32,6 +32,9 @@ class MergedLogs {
   // These logs of removed containers come first, one after the other. `calls` must outlive it.
   void prepend(KeptLogCalls& calls, std::vector<KeptSource> kept);
 
+  // The stream begins with this line on stderr. `details` is as in LogSource.
+  void warn(const std::string& details, const std::string& text);
+
   // Streams until all logs have ended, or the client disconnects. A non-admin gets no logs of
   // protected containers.
   base::Task<> run(Exchange& exchange, std::string_view common, std::string_view version);
@@ -57,6 +60,7 @@ class MergedLogs {
   Sources sources_;
   KeptLogCalls* keptCalls_ = nullptr;
   std::vector<KeptSource> kept_;
+  std::string warnings_;
   docker::Query query_;
   LogFormat format_;
   LogMerger merger_;

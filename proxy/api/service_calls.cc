@@ -454,7 +454,14 @@ base::Task<> ServiceCalls::sendLogs(Exchange& exchange, RouteMatch match, std::s
     rememberRemoved(each);
   }
   if (base::parseCount(query.value("tail"))) keepLatestTasks(kept.sources);
-  MergedLogs logs(parts_, std::move(sources), std::move(query), format);
+  MergedLogs logs(parts_, sources, std::move(query), format);
+  for (const LogSource& each : sources()) {
+    const std::optional<cluster::NodeId> id = cluster::NodeId::parse(each.node);
+    const std::optional<cluster::Node> node = id ? parts_.locator.node(*id) : std::nullopt;
+    if (node && kept.silent.erase(node->name) > 0)
+      logs.warn(each.details,
+                "drover cannot read the logs of node " + node->name + ", which does not respond");
+  }
   logs.prepend(parts_.keptLogs, std::move(kept.sources));
   co_await logs.run(exchange, parts_.local.commonHeaders(), match.version);
 }

@@ -128,3 +128,21 @@ def test_a_project_that_a_volume_protects_stays_protected_on_other_nodes(site):
         site.docker("rm", name)
     eventually(lambda: len(previous(site, "--stack=vault")) == 2, "both logs")
     assert b"password" not in member.cli("drover", "logs", "--previous").stdout
+
+
+def test_the_log_of_a_container_that_moves_with_its_volume_is_kept(site):
+    compose = [f"--label=com.docker.compose.{each}" for each in ("project=wiki", "service=app", "container-number=1")]
+    site.docker("run", "-d", "--init", f"--label=io.drover.node={site.nodes[1].name}", "--volume=pages:/data", *compose,
+                "busybox", "sh", "-c", "ls /data; touch /data/second; echo started; sleep 1d")  # fmt: skip
+    site.drover("volume", "move", "pages", site.nodes[2].name)
+    eventually(lambda: plugin.run(site.via, "logs", "--previous", "--stack=wiki", status=None)[0], "a kept log")
+    assert previous(site, "--stack=wiki") == [("stdout", "started")]
+
+
+def test_service_logs_names_a_node_that_does_not_respond(site):
+    site.broken = True
+    site.docker("service", "create", "--quiet", "--init", "--no-resolve-image", "--name=web", "--mode=global",
+                "busybox", "sh", "-c", "echo ready; sleep 1d")  # fmt: skip
+    site.kill(site.nodes[2])
+    done = site.via.cli("service", "logs", "web")
+    assert done.stdout.count(b"ready") == 2 and f"logs of node {site.nodes[2].name}".encode() in done.stderr
