@@ -292,8 +292,8 @@ RestoredVolumes::Binds RestoredVolumes::bindsOf(const std::vector<std::string>& 
       if (now && binds.node.empty()) binds.node = now->home;
       isBack = isRestored(name);
       // The saved state does not say which of them a task has used.
-      const bool isAmbiguous = !home.empty() && home != old.home;
-      if (!isBack || isAmbiguous) binds.missing = name;
+      if (!home.empty() && home != old.home) binds.ambiguous = name;
+      if (!isBack) binds.missing = name;
       home = old.home;
     }
     binds.isWhole = binds.isWhole && isBack;
@@ -318,8 +318,10 @@ base::Task<> RestoredVolumes::keepLaterBackup(std::string name, std::string rest
   writable.isReadOnly = false;
   Repository repository = co_await Repository::onTarget(site_.workers, site_.peers.self(), writable,
                                                         backupPathOf(volume));
-  co_await repository.tag(newest.onTargets.begin()->second, "--add=name=" + keptName_);
-  run_.job.warnings.push_back("the newest backup of volume " + name + " is kept as " + keptName_);
+  // Under the name of replaced data, the backup that was chosen would no longer be the latest.
+  const std::string& kept = newest.id == restored ? chosenName_ : replacedName_;
+  co_await repository.tag(newest.onTargets.begin()->second, "--add=name=" + kept);
+  run_.job.warnings.push_back("the newest backup of volume " + name + " is kept as " + kept);
 }
 
 bool RestoredVolumes::isRestored(const std::string& volume) const {

@@ -35,8 +35,9 @@ class RestoredVolumes {
   // Throws if the path of one has the data of another node.
   struct Binds {
     std::string node = {};
-    bool isWhole = true;       // no mount with data lacks its files
-    std::string missing = {};  // a protected directory that was not restored
+    bool isWhole = true;         // no mount with data lacks its files
+    std::string missing = {};    // a protected directory that was not restored
+    std::string ambiguous = {};  // one whose path several nodes had
   };
   Binds bindsOf(const std::vector<std::string>& sources, const std::string& oldNode,
                 const std::string& service = {});
@@ -78,7 +79,8 @@ class RestoredVolumes {
   std::set<std::string> volumes_, failed_;
   std::set<std::string> restoredEarlier_;       // volumes that came from another target
   std::map<std::string, std::string> awaited_;  // the other target, by volume
-  const std::string keptName_ = datedName(std::string(beforeRestoreName));
+  const std::string replacedName_ = datedName(std::string(beforeRestoreName));
+  const std::string chosenName_ = datedName("before-take-over");
   bool hasLostVolume_ = false, isAnyWaiting_ = false;
 };
 

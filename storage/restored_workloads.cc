@@ -29,10 +29,14 @@ base::Task<> RestoredWorkloads::restoreService(std::string id, std::string value
   run_.subject = "service " + service->asked.name;
   const std::string scale = "run \"docker service scale " + service->asked.name + "=" +
                             std::to_string(service->asked.replicas) + "\"";
+  const std::string release = "run \"docker service update --constraint-rm " +
+                              std::string(heldConstraint) + " " + service->asked.name + "\"";
   if (const services::Service* existing = site_.services.directory.service(id).object) {
     if (existing->asked.mode == services::Mode::replicated && existing->asked.replicas == 0 &&
         service->asked.replicas > 0)
       run_.job.warnings.push_back(run_.subject + " is still scaled to 0; to start it, " + scale);
+    if (std::ranges::count(existing->asked.constraints, heldConstraint) > 0)
+      run_.job.warnings.push_back(run_.subject + " still runs on no node; to start it, " + release);
     co_return;
   }
   for (const auto& [otherId, other] : site_.services.directory.services()) {
@@ -50,7 +54,9 @@ base::Task<> RestoredWorkloads::restoreService(std::string id, std::string value
         missing = each;
     }
     const services::TaskVolumes own = services::volumesOf(*service, task);
-    const RestoredVolumes::Binds binds = volumes_.bindsOf(own.boundData, "", service->asked.name);
+    RestoredVolumes::Binds binds = volumes_.bindsOf(own.boundData, "", service->asked.name);
+    // Each task of a global service has the directory of its own node.
+    if (binds.missing.empty() && !isGlobal(service->asked.mode)) binds.missing = binds.ambiguous;
     volumes_.requireNotAwaited(binds.missing);
     if (!binds.missing.empty()) missing = binds.missing;
     if (task.slot == 1 && binds.missing.empty() && !binds.isWhole)
@@ -69,10 +75,8 @@ base::Task<> RestoredWorkloads::restoreService(std::string id, std::string value
                                 " was not restored; when that has its data, " + scale);
   } else if (!missing.empty() && service->asked.mode == services::Mode::global) {
     services::setSpec(*service, withoutNodes(service->spec));
-    run_.job.warnings.push_back(
-        run_.subject + " runs on no node, because its volume " + missing +
-        " was not restored; when that has its data, run \"docker service update --constraint-rm " +
-        heldConstraint + " " + service->asked.name + "\"");
+    run_.job.warnings.push_back(run_.subject + " runs on no node, because its volume " + missing +
+                                " was not restored; when that has its data, " + release);
   } else if (service->asked.isScheduled) {
     if (!missing.empty()) throw std::runtime_error("its volume " + missing + " was not restored");
     service->run = {};
