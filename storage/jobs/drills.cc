@@ -37,6 +37,7 @@ class Drill {
     co_await callEngine("/containers/" + copy_ + "/start", "", "start the drill's container");
     if (volume_.isDump()) {
       co_await awaitSuccess(ready_);
+      co_await requireNoSocket();
       co_await loadDump();
       backups.release();
     }
@@ -106,6 +107,15 @@ class Drill {
     ready_ = readinessCommand(dump_);
     if (ready_.empty()) ready_ = healthCommandOf(inspection_);
     if (ready_.empty()) ready_ = {"/bin/sh", "-c", ":"};
+  }
+
+  base::Task<> requireNoSocket() {
+    const std::string error =
+        co_await errorOf(probeOnce(socketCheckOf(inspection_), std::chrono::minutes(1)));
+    if (!error.empty())
+      throw std::runtime_error("a bind mount of container " + original_.name +
+                               " may have the socket of the live database, so no dump is loaded (" +
+                               error + ")");
   }
 
   // A database takes more space than its dump.

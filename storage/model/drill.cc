@@ -89,6 +89,17 @@ std::string drillContainerBody(const rapidjson::Value& inspection,
   return json.endObject().endObject().text();
 }
 
+std::vector<std::string> socketCheckOf(const rapidjson::Value& inspection) {
+  std::vector<std::string> command{
+      "/bin/sh", "-c",
+      R"sh(for m; do for f in "$m" "$m"/* "$m"/.[!.]* "$m"/*/* "$m"/*/.[!.]*; do [ ! -S "$f" ] || exit 1; done; done)sh",
+      "sh"};
+  for (const rapidjson::Value& each : base::elements(inspection, "Mounts")) {
+    if (isHarmlessBind(each)) command.emplace_back(base::text(each, "Destination"));
+  }
+  return command;
+}
+
 std::vector<std::string> healthCommandOf(const rapidjson::Value& inspection) {
   std::vector<std::string> test =
       base::texts(base::child(base::child(inspection, "Config"), "Healthcheck"), "Test");

@@ -16,6 +16,8 @@ namespace storage {
 // bind mount, it has VOLUME/PATH.
 std::string drillContainerBody(const rapidjson::Value& inspection,
                                const std::map<std::string, std::string>& scratch);
+// Returns a command for the copy that fails if one of its read-only bind mounts has a socket.
+std::vector<std::string> socketCheckOf(const rapidjson::Value& inspection);
 // Returns the arguments of the original's health check, or nothing if it has none.
 std::vector<std::string> healthCommandOf(const rapidjson::Value& inspection);
 
