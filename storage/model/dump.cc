@@ -82,7 +82,7 @@ sql() { "$client" $login --user="$user" --batch --skip-column-names -e "$1" </de
 if [ "$user" = root ] && [ "$(sql "SELECT @@log_bin > @@log_bin_trust_function_creators")" = 1 ]; then
   sql 'SET GLOBAL log_bin_trust_function_creators=1' && trap 'sql "SET GLOBAL log_bin_trust_function_creators=0"' EXIT
 fi
-own() { if [ "$user" = root ]; then cat; else LC_ALL=C sed '/^[/][*]!50/s/ DEFINER=`[^`]*`@`[^`]*`/ /'; fi || echo 'unreadable dump;'; }
+own() { if [ "$user" = root ]; then cat; else LC_ALL=C sed '/^[/][*]!50/s/ DEFINER=`[^`]*`\(@`[^`]*`\)\{0,1\}/ /'; fi || echo 'unreadable dump;'; }
 own | "$client" $login --user="$user" --binary-mode --max-allowed-packet=1G)sh"};
 
 // The server of the image's setup listens only on 127.0.0.1. Loading the accounts would replace the

@@ -1,6 +1,8 @@
 """Dumps of real database servers load into new ones, and a dump that is not whole is never a snapshot."""
 
+import os
 import shlex
+import stat
 import time
 from concurrent.futures import ThreadPoolExecutor
 
@@ -181,6 +183,11 @@ def test_a_cluster_restore_names_the_dump_to_load(site, lab, tmp_path):
     warnings = plugin.run(site.via, "backup", "restore-cluster", target.url, "--key-file=-", input=key.encode(),
                           timeout=120)[1]  # fmt: skip
     assert f"volume export {dump.name}@{taken}" in warnings and dump.do("export", at=taken) == "orders"
+    for _ in range(2):
+        warnings = plugin.run(site.via, "backup", "restore-cluster", target.url, "--key-file=-", "--take-over",
+                              input=key.encode(), timeout=120)[1]  # fmt: skip
+        assert f"volume export {dump.name}@{taken}" in warnings
+    assert dump.do("export") == "orders"
 
 
 def test_a_load_replaces_a_database_with_all_of_its_characters(site):
@@ -250,3 +257,15 @@ def test_an_ordinary_user_loads_the_trigger_that_root_defined(site):
     load, exported = load_of(site, dump)
     site.docker("exec", "-i", name, *load, input=exported)
     assert sql("USE app; INSERT INTO a VALUES (7); SELECT * FROM a; SELECT * FROM texts") == f"1\n{text}"
+
+
+def test_a_drill_loads_nothing_through_a_mounted_socket(site, lab, tmp_path):
+    site.drover("backup", "target", "add", "offsite", Directory(lab, tmp_path).url)
+    (tmp_path / "db").mkdir()
+    os.mknod(tmp_path / "db/.server", stat.S_IFSOCK)
+    policy = BY_HAND | {"backup.target": "offsite", "backup.schedule": "off", "snapshot.dump-load": "cat"}
+    dump = dumped(site, "echo rows", policy, f"--volume={tmp_path}/db:/sockets:ro")
+    dump.snapshot("--backup")
+    assert "socket of the live database" in dump.refuses("verify", "--drill")
+    (tmp_path / "db/.server").unlink()
+    assert "works on backup" in dump.do("verify", "--drill")
