@@ -38,6 +38,11 @@ bool hasOnlyEarlyBackup(const Volume& volume, const VolumeStatus& status) {
          status.lastBackup >= volume.created && status.lastBackup < volume.created + setupSeconds;
 }
 
+// Identifies the newest snapshot. Two can end in the same second.
+std::pair<int64_t, int64_t> newestOf(const VolumeStatus& status) {
+  return {status.lastSnapshot, status.newestSnapshotMs};
+}
+
 bool isDiskFull(const VolumeStatus& status) {
   return std::ranges::any_of(status.errors,
                              [](const auto& each) { return isDiskFullError(each.second); });
@@ -105,7 +110,7 @@ HomeDuties::Memory& HomeDuties::memoryOf(const Volume& volume) {
   const auto [found, isNew] = memories_.try_emplace(volume.id);
   if (isNew) {
     found->second.expiredAt = base::unixTime();
-    found->second.expiredAfter = site_.reports.of(volume).lastSnapshot;
+    found->second.expiredAfter = newestOf(site_.reports.of(volume));
   }
   return found->second;
 }
@@ -223,9 +228,9 @@ void HomeDuties::scheduleUpkeep(const Volume& volume) {
   const int64_t now = base::unixTime();
   const bool hasWork = status.lastSnapshot > 0 || !volume.nodesWith(Role::archive).empty();
   const int64_t period = isDiskFull(status) ? freeDiskEverySeconds : expireEverySeconds;
-  if (memory.expiredAfter == status.lastSnapshot && (!hasWork || now < memory.expiredAt + period))
+  if (memory.expiredAfter == newestOf(status) && (!hasWork || now < memory.expiredAt + period))
     return;
-  memory.expiredAfter = status.lastSnapshot;
+  memory.expiredAfter = newestOf(status);
   memory.expiredAt = now;
   run(volume, "retention", expireSnapshots(site_, volume.id, isDiskFull(status)), seconds(1));
 }

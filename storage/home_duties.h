@@ -19,9 +19,9 @@ class HomeDuties {
   // What this process remembers of a volume.
   struct Memory {
     labels::Labels labels;
-    std::optional<base::Time> syncedAt;  // when the last sync began
-    int64_t expiredAt = 0;               // when retention was last applied,
-    int64_t expiredAfter = 0;            // and the time of the newest snapshot then
+    std::optional<base::Time> syncedAt;                    // when the last sync began
+    int64_t expiredAt = 0;                                 // when retention was last applied,
+    std::pair<int64_t, int64_t> expiredAfter;              // and newestOf() then
     std::pair<uint64_t, std::vector<std::string>> seeded;  // the epoch and its replicas
   };
   void reconcile();
