@@ -13,6 +13,19 @@ namespace {
 
 constexpr const char* anonymousPrefix = "the anonymous volume of service ";
 
+// A restore spares what the newer revision excludes, although the snapshot has it.
+std::string newExclusionsOf(const RestoreSource& source) {
+  if (!source.volume.isDirectory()) return {};
+  const std::string earlier = "\n" + source.snapshot.exclusions;
+  std::string text;
+  for (const std::string& each :
+       labels::pathSelectionOf(source.volume.effectiveLabels()).excluded) {
+    if (earlier.find(("\n" + each).append("\n")) == earlier.npos)
+      text.append(text.empty() ? ", but not " : " or ").append(each);
+  }
+  return text.empty() ? text : text + " in " + source.volume.name + ", which is excluded now";
+}
+
 // Returns the containers of other applications that a restore has to stop, and throws if it cannot
 // stop one. The restore checks this too, but only after the stack has stopped.
 std::vector<User> otherUsersOf(const Site& site, const std::string& stack, const Volume& volume) {
@@ -288,7 +301,10 @@ base::Task<std::string> StackSnapshots::describe(std::string stack,
     std::vector<User> others = otherUsersOf(site_, stack, each);
     co_await requireRestartable(site_, std::move(others));
   }
-  co_return namesOf(volumes) + " as of " + base::timeText(sources.front().snapshot.timeMs / 1000);
+  std::string text =
+      namesOf(volumes) + " as of " + base::timeText(sources.front().snapshot.timeMs / 1000);
+  for (const RestoreSource& each : sources) text += newExclusionsOf(each);
+  co_return text;
 }
 
 base::Task<std::string> StackSnapshots::rehearseHere(std::string request) {

@@ -37,7 +37,7 @@ Snapshot storedFor(const Site& site, const Volume& volume, Snapshot snapshot) {
     });
   }
   std::erase(snapshot.with, volume.backupId);
-  snapshot.exclusions = exclusionsOf(volume);
+  snapshot.exclusions = exclusionsOf(volume, volume.directory.mounts);
   return snapshot;
 }
 

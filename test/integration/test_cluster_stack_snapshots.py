@@ -38,11 +38,12 @@ def schemas(site):
     return [stacks.run_in(site.via, f"shop_{each}", "cat /data/schema").split() for each in ("db", "web")]
 
 
-def test_a_failed_migration_is_undone_with_its_data(site, shop):
+def test_a_failed_migration_is_undone_with_its_data(site, shop, tmp_path):
     shop("v1", "--snapshot")
     shop.directory.awaits(bool, "the directory is adopted")
     shop("v2", starts=False, status=1)
-    assert "v2" in Volume(site, "shop_data").read("schema")
+    # The deploy ends with the first service that fails.
+    assert "v2" in Volume(site, "shop_data").read("schema") + (tmp_path / "files/schema").read_text()
 
     assert "--force" in plugin.error(site.via, "stack", "rollback", "shop", "--with-data")
     plan = site.drover("stack", "rollback", "shop", "--with-data", "--force")
@@ -225,3 +226,11 @@ def test_a_deploy_warns_of_a_backup_target_that_does_not_exist(site, shop, tmp_p
     stacks.write(tmp_path / "typo", {"compose.yml": json.dumps({"services": {"app": app}, "volumes": {"files": {}}})})
     output = stacks.deploy(site.via, "typo", "-c", tmp_path / "typo/compose.yml", "--dry-run")
     assert "there is no backup target ofsite" in "".join(output)
+
+
+def test_a_rollback_names_the_files_that_only_the_newer_revision_excludes(site, shop, tmp_path):
+    shop("v1", "--snapshot")
+    shop.directory.awaits(bool, "the directory is adopted")
+    shop("v2")
+    shop.directory.update({"snapshot.exclude": "*.db"})
+    assert "but not *.db in" in site.drover("stack", "rollback", "shop", "--with-data", "--dry-run")
