@@ -146,11 +146,11 @@ base::Task<std::string> HomeRequests::addDirectory(std::string request) {
   }
   std::set<std::string> existing;
   for (const Volume* each : site_.volumes.directoriesOn(wanted.home)) existing.insert(each->id);
-  // The labels of a member who may only read it give way to those of any container.
+  // The labels of a member who may only read it give way to the same labels of any container.
   const bool isReader = !asked.isAdmin && !mayMembersWrite(site_, wanted);
-  Adoption::LabelSource source;
-  if (isReader) source.labels = added;
-  const std::string id = co_await operations_.directories.adopt(located, source);
+  const Adoption::LabelSource none;
+  const labels::Labels defaults = isReader ? added : labels::Labels();
+  const std::string id = co_await operations_.directories.adopt(located, none, defaults);
   if (!asked.isAdmin) {
     requireGrantedDirectory(site_, site_.volumes.get(id), existing.contains(id));
     co_await requireUnprotectedVolume(site_, id);

@@ -114,6 +114,7 @@ void DirectoryAdoption::prefer(Wanted& known, Wanted other, const Volume* object
   };
   if (rankOf(other) > rankOf(known)) std::swap(known, other);
   if (other.source.labels != known.source.labels) known.source.overruled = other.source.name;
+  if (known.source.overruled.empty()) known.source.overruled = other.source.overruled;
   known.rivals.merge(other.rivals);
   if (other.source.name != known.source.name) known.rivals.insert(other.source.name);
 }
@@ -181,16 +182,20 @@ std::string DirectoryAdoption::selectorOf(const Volume& directory) const {
 bool DirectoryAdoption::mustWaitToTakeOver(const Volume& directory, const Wanted& wanted,
                                            const Survey& found) {
   constexpr std::chrono::minutes takeOverAfter(10);
+  if (directory.labelSource.empty()) return false;
   if (found.sources.contains(directory.labelSource)) {
     if (!wanted.source.overruled.empty())
       rivals_[directory.id].sources.insert(wanted.rivals.begin(), wanted.rivals.end());
     if (rivals_.contains(directory.id)) rivals_[directory.id].aloneSince.reset();
     return false;
   }
-  const auto rivals = rivals_.find(directory.id);
-  if (rivals == rivals_.end()) return false;
-  std::optional<base::Time>& since = rivals->second.aloneSince;
-  if (!rivals->second.sources.contains(wanted.source.name)) {
+  // After a restart of droverd, only the project is known.
+  const bool isSibling = !directory.project.empty() && wanted.source.project == directory.project &&
+                         wanted.source.labels != directory.containerLabels;
+  if (!isSibling && !rivals_.contains(directory.id)) return false;
+  Rivals& rivals = rivals_[directory.id];
+  std::optional<base::Time>& since = rivals.aloneSince;
+  if (!isSibling && !rivals.sources.contains(wanted.source.name)) {
     since.reset();
     return false;
   }
@@ -257,7 +262,8 @@ void DirectoryAdoption::reconcile() {
 base::Task<> DirectoryAdoption::relabel(std::string id, Wanted wanted) {
   const bool isRestricted = co_await mayBeOfMember(site_, wanted.container);
   if (isRestricted) {
-    requireWritableForLabels(site_, site_.volumes.get(id), wanted.source.name);
+    requireWritableForLabels(site_, site_.volumes.get(id),
+                             wanted.source.name.empty() ? "its new container" : wanted.source.name);
     co_await requireUnprotectedVolume(site_, id);
   }
   co_await adoption_.relabel(std::move(id), std::move(wanted.source));
@@ -286,7 +292,7 @@ base::Task<> DirectoryAdoption::examine(std::string path, Wanted wanted) {
     if (isRestricted)
       co_await catalog::requireUnprotected(site_.context.restrictions,
                                            containersAt(site_, directory));
-    co_await adopt(located, std::move(wanted.source));
+    co_await adopt(located, std::move(wanted.source), labels::Labels());
   }
   examined_[path] = {site_.context.loop.now() + examineAgainAfter, located.directory.realPath};
   publish(path, isCovered ? "" : located.refusal, !wanted.isExplicit);
@@ -304,8 +310,8 @@ void DirectoryAdoption::publish(const std::string& path, const std::string& reas
     site_.context.log.warn("cannot protect a directory", {{"path", path}, {"reason", reason}});
 }
 
-base::Task<std::string> DirectoryAdoption::adopt(LocatedPath located,
-                                                 Adoption::LabelSource source) {
+base::Task<std::string> DirectoryAdoption::adopt(LocatedPath located, Adoption::LabelSource source,
+                                                 labels::Labels defaults) {
   const base::KeyedLock::Guard lock = co_await site_.locks.acquire("adopt", "directories");
   for (const std::string& spelling : {located.directory.path, located.directory.realPath}) {
     if (const Volume* known = objectAt(spelling)) co_return known->id;
@@ -320,6 +326,7 @@ base::Task<std::string> DirectoryAdoption::adopt(LocatedPath located,
                                   "\", or give them up with \"docker drover volume rm\"");
   if (!located.exists) throw base::ApiError(404, "no such directory: " + volume.name);
   defineDirectory(volume, located.directory);
+  volume.volumeLabels = std::move(defaults);
   volume.containerLabels = std::move(source.labels);
   volume.labelSource = std::move(source.name);
   volume.project = std::move(source.project);

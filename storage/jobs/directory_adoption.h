@@ -25,7 +25,8 @@ class DirectoryAdoption {
 
   // Gives the directory its object, unless it has one under any spelling, and returns its ID.
   // Throws base::ApiError.
-  base::Task<std::string> adopt(LocatedPath located, Adoption::LabelSource source);
+  base::Task<std::string> adopt(LocatedPath located, Adoption::LabelSource source,
+                                labels::Labels defaults);
   // Throws base::ApiError if a new container names a path that can have no snapshots.
   base::Task<> admit(const orchestrator::CreateOrder& order);
   // Whether a selected directory is about to get its object.

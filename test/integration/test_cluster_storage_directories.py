@@ -555,3 +555,22 @@ def test_a_directory_that_a_cluster_restore_left_alone_can_be_restored_with_its_
     assert site.docker("service", "ps", "--quiet", "web") == ""
     site.docker("service", "update", "--quiet", "--constraint-rm=node.id==awaiting-restore", "web", timeout=120)
     assert site.docker("service", "ps", "--quiet", "web")
+
+
+def test_a_service_that_starts_first_after_a_restart_does_not_replace_the_policy(site, folder):
+    node = site.nodes[-1]
+
+    def run(service, given):
+        compose = {"project": "wiki", "service": service, "container-number": "1"}
+        return site.docker("run", "-d", "--init", f"-v{folder}:/data", *labels({"node": node.name} | SELECTS | given),
+                           *(f"--label=com.docker.compose.{key}={compose[key]}" for key in compose),
+                           "busybox", "sleep", "1d")  # fmt: skip
+
+    directory, app = Volume(site, f"{node.name}:{folder}"), run("app", {"snapshot.exclude": "*.tmp"})
+    policy = directory.awaits(bool, "the directory's object")["Policy"]
+    site.docker("rm", "--force", app)
+    site.kill(node)
+    node.start()
+    site.await_ready(node)
+    run("sync", {})
+    assert directory.awaits(lambda status: "ten minutes" in str(status["Warnings"]), "the wait")["Policy"] == policy
