@@ -34,6 +34,8 @@ constexpr Preset postgresPreset{
     R"sh(
 PGUSER=$(value POSTGRES_USER PGUSER) PGPASSWORD=$(value POSTGRES_PASSWORD PGPASSWORD)
 export PGUSER="${PGUSER:-postgres}" PGPASSWORD
+case $PGHOST in /* | localhost | 127.*) ;; *) unset PGHOST ;; esac
+unset PGHOSTADDR PGSERVICE
 )sh",
     "exec pg_dumpall --no-password --clean --if-exists --lock-wait-timeout=600000",
     "exec pg_isready --host=127.0.0.1",

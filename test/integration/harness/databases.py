@@ -101,7 +101,7 @@ class Server:
         eventually(accepts, lambda: f"{self.preset} starts: {site.via.cli('logs', name)}", 120)
 
 
-_PSQL = 'PGPASSWORD=$(cat /tmp/password) psql -U "$POSTGRES_USER" -qAt -v ON_ERROR_STOP=1'
+_PSQL = 'PGPASSWORD=$(cat /tmp/password) psql -h /var/run/postgresql -U "$POSTGRES_USER" -qAt -v ON_ERROR_STOP=1'
 _MARIADB_CLIENT = 'MYSQL_PWD=$MARIADB_ROOT_PASSWORD mariadb -u root "my shop"'
 _MYSQL_CLIENT = 'MYSQL_PWD=$MYSQL_ROOT_PASSWORD mysql -u root "my shop"'
 _MYSQL_FILL = """ -e "CREATE TABLE items (id INT PRIMARY KEY, name TEXT, photo BLOB);
