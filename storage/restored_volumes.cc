@@ -251,8 +251,10 @@ base::Task<> RestoredVolumes::restoreVolume(std::string id, std::string value) {
 
 // The new database is empty, and so are its first dumps. The warning therefore names the backup.
 base::Task<> RestoredVolumes::restoreDump(Volume old) {
-  const Snapshot chosen = chooseBackup(old, run_.notAfterMs);
   const Volume* existing = site_.volumes.named(old.name);
+  // The newest backup may now be of the new cluster's empty database.
+  if (existing && run_.wasTakenOver && run_.notAfterMs == INT64_MAX) co_return;
+  const Snapshot chosen = chooseBackup(old, run_.notAfterMs);
   Volume dump = successorOf(old);
   dump.initializedTargets.insert(run_.target.id);
   const std::string node = existing ? existing->home : nodeFor(old.home);

@@ -46,7 +46,8 @@ def test_a_dump_loads_into_a_new_server_and_passes_a_drill(site, lab, tmp_path, 
     old, new = site.name("old"), site.name("new")
     policy = {"snapshot.dump": server.preset, "backup.target": "offsite", "backup.schedule": "off",
               "backup.drill-command": f'[ -n "$({server.rows})" ]'}  # fmt: skip
-    server.run(site, old, *labels(policy))
+    # An env_file that the application shares can name another server.
+    server.run(site, old, "--env=PGHOST=other.invalid", *labels(policy))
     site.docker("exec", old, "sh", "-c", server.fill)
     rows, dump = site.docker("exec", old, "sh", "-c", server.rows), dump_of(site, old)
     dump.snapshot("--backup")
@@ -183,10 +184,10 @@ def test_a_cluster_restore_names_the_dump_to_load(site, lab, tmp_path):
     warnings = plugin.run(site.via, "backup", "restore-cluster", target.url, "--key-file=-", input=key.encode(),
                           timeout=120)[1]  # fmt: skip
     assert f"volume export {dump.name}@{taken}" in warnings and dump.do("export", at=taken) == "orders"
-    for _ in range(2):
+    for is_first in (True, False):
         warnings = plugin.run(site.via, "backup", "restore-cluster", target.url, "--key-file=-", "--take-over",
                               input=key.encode(), timeout=120)[1]  # fmt: skip
-        assert f"volume export {dump.name}@{taken}" in warnings
+        assert (f"volume export {dump.name}@{taken}" in warnings) if is_first else "volume export" not in warnings
     assert dump.do("export") == "orders"
 
 
