@@ -37,7 +37,9 @@ Snapshot storedFor(const Site& site, const Volume& volume, Snapshot snapshot) {
     });
   }
   std::erase(snapshot.with, volume.backupId);
-  snapshot.exclusions = exclusionsOf(volume, volume.directory.mounts);
+  // The check before the capture may have found other mounts.
+  const Volume* checked = site.volumes.find(volume.id);
+  snapshot.exclusions = exclusionsOf(volume, (checked ? *checked : volume).directory.mounts);
   return snapshot;
 }
 
