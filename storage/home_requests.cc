@@ -185,7 +185,8 @@ base::Task<> HomeRequests::changeLabels(std::string id, labels::Labels added,
                                         std::vector<std::string> removed, bool isDefault) {
   Directory::Change change = [&](Volume& volume) {
     for (const std::string& key : removed) {
-      if (volume.overrides.erase(key) == 0)
+      const bool wasDefault = volume.isDirectory() && volume.volumeLabels.erase(key) > 0;
+      if (volume.overrides.erase(key) == 0 && !wasDefault)
         throw base::ApiError(400,
                              key + " was not set with \"volume update\"" +
                                  (volume.effectiveLabels().contains(key)
