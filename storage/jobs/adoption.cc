@@ -166,9 +166,7 @@ std::optional<Adoption::LabelSource> Adoption::containerLabelsOf(const std::stri
     std::optional<User> user = recordedUser(site_, *entry);
     if (!user || !user->writes(name)) continue;
     const auto [known, isNew] = newest.emplace(sourceNameOf(user->labels, user->name), *user);
-    if (std::pair(user->created, user->isActive()) >
-        std::pair(known->second.created, known->second.isActive()))
-      known->second = std::move(*user);
+    if (user->supersedes(known->second)) known->second = std::move(*user);
   }
   std::optional<LabelSource> found;
   int64_t foundCreated = 0;

@@ -32,6 +32,33 @@ bool isPrivileged(const Site& site, const User& user) {
          (user.labels.contains(labels::protectedLabel) || objects->isPrivileged(user.id));
 }
 
+// A task is named SERVICE.SLOT.ID.
+std::string slotOf(const User& user) {
+  const auto name = user.labels.find("com.docker.swarm.task.name");
+  return name == user.labels.end() ? "" : name->second.substr(0, name->second.rfind('.'));
+}
+
+// Returns the container that speaks for each label source and slot on this node. Slots can have
+// different directories.
+std::map<std::pair<std::string, std::string>, User> currentUsersOfBinds(const Site& site) {
+  std::map<std::pair<std::string, std::string>, User> current;
+  std::set<std::string> live;
+  for (const auto& [id, entry] : site.context.index.of(site.context.nodes.self())) {
+    // The engine creates a missing directory when the container starts.
+    if (entry->second.state == "created" || entry->second.binds.empty()) continue;
+    const std::optional<User> user = recordedUser(site, *entry);
+    if (!user || isOneOff(user->labels)) continue;
+    const std::string source = directorySourceOf(*user);
+    if (!user->isEndedTask()) live.insert(source);
+    User& known = current.emplace(std::pair(source, slotOf(*user)), *user).first->second;
+    if (user->supersedes(known)) known = *user;
+  }
+  std::erase_if(current, [&live](const auto& each) {
+    return each.second.isEndedTask() && live.contains(each.first.first);
+  });
+  return current;
+}
+
 void requireWritableForLabels(const Site& site, const Volume& directory,
                               const std::string& source) {
   try {
@@ -113,27 +140,18 @@ void DirectoryAdoption::prefer(Wanted& known, Wanted other, const Volume* object
                       object && object->labelSource == each.source.name, each.created);
   };
   if (rankOf(other) > rankOf(known)) std::swap(known, other);
-  if (other.source.labels != known.source.labels) known.source.overruled = other.source.name;
+  if (other.source.name != known.source.name && other.source.labels != known.source.labels)
+    known.source.overruled = other.source.name;
   if (known.source.overruled.empty()) known.source.overruled = other.source.overruled;
   known.rivals.merge(other.rivals);
   if (other.source.name != known.source.name) known.rivals.insert(other.source.name);
 }
 
-// The newest container of each service speaks for it.
 DirectoryAdoption::Survey DirectoryAdoption::survey() const {
-  std::map<std::string, User> newest;
-  for (const auto& [id, entry] : site_.context.index.of(site_.context.nodes.self())) {
-    // The engine creates a missing directory when the container starts.
-    if (entry->second.state == "created" || entry->second.binds.empty()) continue;
-    const std::optional<User> user = recordedUser(site_, *entry);
-    if (!user || isOneOff(user->labels)) continue;
-    User& known = newest.emplace(directorySourceOf(*user), *user).first->second;
-    if (std::pair(user->created, user->isActive()) > std::pair(known.created, known.isActive()))
-      known = *user;
-  }
   Survey found;
-  for (const auto& [source, user] : newest) {
-    found.sources[source] = user.id;
+  for (const auto& [place, user] : currentUsersOfBinds(site_)) {
+    const std::string& source = place.first;
+    found.sources[source].push_back(user);
     std::vector<std::string> earlier;
     for (SelectedDirectory& each : selectedDirectories(user.labels, user.binds)) {
       const auto writesIt = [&each](const BindMount& bind) {
@@ -177,23 +195,40 @@ std::string DirectoryAdoption::selectorOf(const Volume& directory) const {
   return {};
 }
 
+// Returns the ID of a container that has given up a directory which its predecessor selected. One
+// that mounts another path says nothing, because it may be another slot, or have a typo.
+std::string DirectoryAdoption::releaserOf(const Volume& directory, const Survey& found) const {
+  const auto source = found.sources.find(directory.labelSource);
+  if (source == found.sources.end()) return {};
+  const auto isOfDirectory = [&](const BindMount& bind) {
+    return objectAt(bind.source) == &directory;
+  };
+  for (const User& each : source->second) {
+    if (!each.labels.contains(labels::snapshotPathsLabel) ||
+        std::ranges::any_of(each.binds, isOfDirectory))
+      return each.id;
+  }
+  return {};
+}
+
 // A stack and a Compose project remove and start their containers one by one. The labels that were
 // overruled must not take over in between, because they would then count as the first.
 bool DirectoryAdoption::mustWaitToTakeOver(const Volume& directory, const Wanted& wanted,
                                            const Survey& found) {
   constexpr std::chrono::minutes takeOverAfter(10);
   if (directory.labelSource.empty()) return false;
+  Rivals& rivals = rivals_[directory.id];
   if (found.sources.contains(directory.labelSource)) {
     if (!wanted.source.overruled.empty())
-      rivals_[directory.id].sources.insert(wanted.rivals.begin(), wanted.rivals.end());
-    if (rivals_.contains(directory.id)) rivals_[directory.id].aloneSince.reset();
+      rivals.sources.insert(wanted.rivals.begin(), wanted.rivals.end());
+    rivals.aloneSince.reset();
+    rivals.areKnown = true;
     return false;
   }
   // After a restart of droverd, only the project is known.
-  const bool isSibling = !directory.project.empty() && wanted.source.project == directory.project &&
+  const bool isSibling = !rivals.areKnown && !directory.project.empty() &&
+                         wanted.source.project == directory.project &&
                          wanted.source.labels != directory.containerLabels;
-  if (!isSibling && !rivals_.contains(directory.id)) return false;
-  Rivals& rivals = rivals_[directory.id];
   std::optional<base::Time>& since = rivals.aloneSince;
   if (!isSibling && !rivals.sources.contains(wanted.source.name)) {
     since.reset();
@@ -233,8 +268,7 @@ void DirectoryAdoption::reconcile() {
     // The labels outlive their container, until one with its name comes without them.
     const bool isSelected = selected.contains(each);
     Wanted& wanted = selected[each];
-    if (!isSelected && found.sources.contains(each->labelSource))
-      wanted.container = found.sources.at(each->labelSource);
+    if (!isSelected) wanted.container = releaserOf(*each, found);
     if (mustWaitToTakeOver(*each, wanted, found)) {
       site_.reports.setWarning(each->id, "labels",
                                "the storage labels of " + wanted.source.name + " apply once " +

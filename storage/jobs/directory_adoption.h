@@ -45,13 +45,14 @@ class DirectoryAdoption {
   };
   struct Survey {
     std::map<std::string, Wanted> wanted;  // by path
-    // The newest container of each label source that has bind mounts.
-    std::map<std::string, std::string> sources;
+    // The current containers of each label source that has bind mounts.
+    std::map<std::string, std::vector<User>> sources;
   };
   static void prefer(Wanted& known, Wanted other, const Volume* object);
   void noteState(const std::string& id, const catalog::ContainerFacts& facts);
   Survey survey() const;
   const Volume* objectAt(const std::string& path) const;
+  std::string releaserOf(const Volume& directory, const Survey& found) const;
   bool mustWaitToTakeOver(const Volume& directory, const Wanted& wanted, const Survey& found);
   void reconcile();
   base::Task<> examine(std::string path, Wanted wanted);
@@ -68,9 +69,10 @@ class DirectoryAdoption {
   std::map<std::string, Examined> examined_;  // the paths without an object of their own
   struct Rivals {
     std::set<std::string> sources;
+    bool areKnown = false;                 // this process has seen the source whose labels apply
     std::optional<base::Time> aloneSince;  // without the source whose labels apply
   };
-  std::map<std::string, Rivals> rivals_;  // by the ID of a directory whose selectors have differed
+  std::map<std::string, Rivals> rivals_;  // by the directory's ID
   std::set<std::string> published_;
   std::set<std::string> running_;  // the IDs of this node's containers with bind mounts
   Chores chores_;

@@ -574,3 +574,25 @@ def test_a_service_that_starts_first_after_a_restart_does_not_replace_the_policy
     site.await_ready(node)
     run("sync", {})
     assert directory.awaits(lambda status: "ten minutes" in str(status["Warnings"]), "the wait")["Policy"] == policy
+
+
+def test_each_slot_has_its_directory_protected_also_after_a_failed_update(site, folder):
+    node = site.nodes[-1]
+    for each in ("1", "2"):
+        (folder / each).mkdir()
+    site.docker("service", "create", "--quiet", "--init", "--no-resolve-image", "--name=shards", "--replicas=2",
+                f"--constraint=node.hostname=={node.name}", "--update-order=start-first", "--restart-condition=none",
+                f"--mount=type=bind,src={folder}/{{{{.Task.Slot}}}},dst=/data",
+                "--container-label=io.drover.snapshot.paths=/data", "--container-label=io.drover.snapshot.schedule=7h",
+                "busybox", "sleep", "1d")  # fmt: skip
+    slots = [Volume(site, f"{node.name}:{folder}/{slot}") for slot in (1, 2)]
+
+    def have_schedule(schedule):
+        for each in slots:
+            each.awaits(lambda status: status["Policy"].get("io.drover.snapshot.schedule") == schedule, schedule)
+
+    have_schedule("7h")
+    site.docker("service", "update", "--detach", "--update-failure-action=rollback", "--args=sh -c 'sleep 2; false'",
+                "--container-label-add=io.drover.snapshot.schedule=9h", "shards")  # fmt: skip
+    eventually(lambda: "rollback_completed" in site.docker("service", "inspect", "shards"), "the rollback")
+    have_schedule("7h")
