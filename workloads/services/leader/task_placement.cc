@@ -61,6 +61,8 @@ DirectoryUser directoryUserOf(const Service& service, const TaskBook& tasks,
   slot.slot = 1;
   const TaskVolumes volumes = homes.localVolumesOf(service, slot);
   user.isPinned = !volumes.single.empty() || !service.asked.constraints.empty();
+  if (user.node.empty() && service.asked.isScheduled && !volumes.single.empty())
+    user.node = homes.find(volumes.single.front(), nullptr, {}).node;
   bool isSpread = isGlobal(service.asked.mode);
   // Replicas on several nodes have their directories on shared storage.
   for (; service.asked.replicas > 1 && slot.slot <= service.asked.replicas; slot.slot++) {
@@ -157,12 +159,19 @@ TaskPlacement::Choice TaskPlacement::chooseForRun(const Service& service, const 
   policy = withConstraints(std::move(policy), ties.constraints);
   const std::set<std::string> allowed = scheduler_.fitting(own).keeping;
   const std::set<std::string> named = scheduler_.fitting(ownNames).keeping;
+  const std::set<std::string> kept =
+      scheduler_.fitting(namesOnly(withConstraints(own, ties.constraints))).keeping;
 
   std::vector<DirectoryWriter> writers = onNodes(ties.sources, named);
-  // Jobs that save different volumes to one path each have that directory on their own node.
-  if (writers.empty() && !ties.fixedPeers.empty() &&
-      !homes_.mountsApplicationVolume(service, volumeHome))
-    writers = onNodes(ties.fixedPeers, allowed);
+  if (writers.empty()) {
+    writers = onNodes(onNodes(ties.fixedPeers, allowed), kept);
+    // Jobs that save different volumes to one path each have that directory on their own node.
+    std::erase_if(writers, [&](const DirectoryWriter& each) {
+      const Service* peer = directory_.service(each.service).object;
+      return peer && homes_.mountsApplicationVolume(*peer, each.node) &&
+             homes_.mountsApplicationVolume(service, volumeHome);
+    });
+  }
   const auto apart =
       std::ranges::adjacent_find(writers, std::not_equal_to(), &DirectoryWriter::node);
   if (apart != writers.end()) {
@@ -177,10 +186,9 @@ TaskPlacement::Choice TaskPlacement::chooseForRun(const Service& service, const 
   const bool isTied = !writers.empty();
   std::string node = isTied ? writers.front().node : "";
   if (node.empty() && volumeHome.empty()) {
-    writers = onNodes(ties.freePeers, allowed);
+    writers = onNodes(onNodes(ties.freePeers, allowed), kept);
     if (!writers.empty()) node = writers.front().node;
-    const labels::Policy allNames = namesOnly(withConstraints(own, ties.constraints));
-    if (scheduler_.fitting(allNames).keeping.contains(home)) node = home;
+    if (kept.contains(home)) node = home;
   }
   if (node.empty() && ties.constraints.empty()) return {};
   const bool mayFollow = volumeHome.empty() && !isTied && !ties.constraints.empty();
