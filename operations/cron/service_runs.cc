@@ -85,9 +85,13 @@ bool lacksNode(const services::Service& service, const std::vector<const service
   const auto isStuck = [&](const services::Task* each) {
     return isLive(*each) && isPending(each) && !each->error.empty();
   };
+  // A task that has just ended may have made room for the next one.
+  const auto isSettled = [&](const services::Task* each) {
+    return isStuck(each) || (!isLive(*each) &&
+                             base::wallTime() - each->changed > std::chrono::seconds(placeSeconds));
+  };
   return placedSlotsOf(service, tasks) >= run.placedSlots && std::ranges::any_of(tasks, isStuck) &&
-         std::ranges::all_of(tasks,
-                             [&](const auto* each) { return isStuck(each) || !isLive(*each); });
+         std::ranges::all_of(tasks, isSettled);
 }
 
 Run missedRun(const Run& run, const std::vector<const services::Task*>& tasks) {
@@ -176,7 +180,9 @@ std::optional<Run> ServiceRuns::displacedBy(const Job& job, const Run& next) con
   const services::Service& service = *services_.service(job.service).object;
   const std::vector<const services::Task*> tasks = currentTasks(service);
   if (next.scheduledAt != 0) {
-    if (std::ranges::none_of(tasks, std::bind_front(&ServiceRuns::isUnderWay, this)))
+    const bool hasNoNode =
+        isGlobal(service.asked.mode) && tasks.empty() && lacksNode(service, tasks);
+    if (!hasNoNode && std::ranges::none_of(tasks, std::bind_front(&ServiceRuns::isUnderWay, this)))
       throw base::ApiError(409, "the result of run " + earlier->id + " was not known yet");
     if (lacksNode(service, tasks)) return missedRun(*earlier, tasks);
   }
@@ -265,6 +271,9 @@ void ServiceRuns::reconcile() {
     } else if (!isIncomplete && service.run.scheduledAt != 0 && lacksNode(service, tasks) &&
                isMissed(job.asked, service.run.scheduledAt, base::unixTime())) {
       run = missedRun(*run, tasks);
+    } else if (outcome.hasEnded && !isGlobal(service.asked.mode) &&
+               service.run.placedSlots > service.asked.replicas) {
+      run = endedRun(*run, state::failed, "an update has removed some of its replicas");
     } else if (outcome.hasEnded) {
       run = endedRun(*run, state::succeeded);
       run->exitCode = 0;
