@@ -100,6 +100,8 @@ Clock Dispatcher::advance(Clock clock, int64_t now, std::vector<Run>& missed) {
     const Run run = scheduledRun(each.job, each.time);
     const auto tried = tried_.find(run.id);
     if (tried != tried_.end() && tried->second.attempt == Attempt::starting) return false;
+    const bool isOfOtherSchedule = job->asked.schedule.nextAfter(each.time - 1, 0) != each.time;
+    if (isOfOtherSchedule && each.node.empty()) return true;
     const bool isOvertaken = newest.contains(each.job) && newest[each.job] > each.time;
     if (isOvertaken || isMissed(job->asked, each.time, now)) {
       const bool hasError = tried != tried_.end() && !tried->second.error.empty();

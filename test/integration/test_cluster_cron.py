@@ -741,8 +741,9 @@ def test_a_job_service_follows_a_global_writer_away_from_a_drained_node(site, tm
     old, new = (f"node.hostname=={node.name}" for node in site.nodes[1:])
     site.docker(*SERVICE, "--label=com.docker.stack.namespace=shop", "--name=shop_app", "--mode=global",
                 f"--mount=type=bind,src={tmp_path},dst=/data", f"--constraint={old}", "busybox", "sleep", "1d")
-    stack_service(site, "clean", tmp_path, "data")
-    assert site.drover("cron", "run", "shop_clean") == site.nodes[1].name
+    for job in ("clean", "index"):
+        stack_service(site, job, tmp_path, "data")
+        assert site.drover("cron", "run", f"shop_{job}") == site.nodes[1].name
     site.docker("node", "update", "--availability=drain", site.nodes[1].name)
     site.docker("service", "update", "--detach", f"--constraint-rm={old}", f"--constraint-add={new}", "shop_app")
     assert site.drover("cron", "run", "shop_clean") == site.nodes[2].name
@@ -790,3 +791,54 @@ def test_a_global_run_is_not_repeated_where_its_container_was_pruned(site, tmp_p
     (tmp_path / "go").touch()
     await_runs(site, "each", "failed")
     assert len((tmp_path / "runs").read_text().split()) == 3
+
+
+def test_a_job_with_an_applications_volume_meets_the_job_that_writes_its_directory(site, tmp_path):
+    (tmp_path / "dumps").mkdir()
+    home, volume = site.nodes[1], "--mount=type=volume,src=uploads,dst=/uploads"
+    site.docker(*SERVICE, "--name=web", volume, f"--constraint=node.hostname=={home.name}", "busybox", "sleep", "1d")
+    site.docker(*SERVICE, "--label=com.docker.stack.namespace=shop", "--name=shop_offsite", "--mode=replicated-job",
+                volume, f"--mount=type=bind,src={tmp_path}/dumps,dst=/dumps", *labels({"cron.schedule": "off"}),
+                "busybox", "true")  # fmt: skip
+    stack_service(site, "dump", tmp_path, "dumps")
+    assert site.drover("cron", "run", "shop_dump") == home.name
+    site.drover("cron", "run", "shop_offsite")
+    site.docker("service", "update", "--detach", f"--constraint-add=node.hostname=={site.nodes[2].name}", "shop_dump")
+    site.drover("cron", "run", "shop_dump")
+    await_wait(site, "shop_offsite", f"its bind mount is on node {site.nodes[2].name}")
+
+
+def test_a_run_that_loses_replicas_fails(site, tmp_path):
+    script = "echo >>/out/starts; until [ -e /out/go ]; do sleep 0.1; done"
+    site.docker(*SERVICE, "--mode=replicated-job", "--name=parts", "--replicas=2", *labels({"cron.schedule": "off"}),
+                f"--mount=type=bind,src={tmp_path},dst=/out", "busybox", "sh", "-c", script)  # fmt: skip
+    site.drover("cron", "run", "--detach", "parts")
+    (starts := tmp_path / "starts").touch()
+    eventually(lambda: starts.read_text() == "\n\n", "both tasks run")
+    time.sleep(2)  # The leader stores how many tasks have a node.
+    site.docker("service", "scale", "--detach", "parts=1")
+    (tmp_path / "go").touch()
+    assert "removed some of its replicas" in await_runs(site, "parts", "failed")[0]["Error"]
+
+
+def test_a_job_that_is_turned_off_does_not_make_up_its_old_time(site):
+    other = container(site, {"schedule": OFTEN, "command": "true"})
+
+    def run(schedule):
+        site.docker("run", "-d", "--init", "--name=purge", *labels({"cron.schedule": schedule, "cron.command": "true"}),
+                    "--label=com.docker.compose.project=shop", "--label=com.docker.compose.service=app",
+                    "--label=com.docker.compose.container-number=1", "busybox", "sleep", "1d")  # fmt: skip
+
+    def await_clock():
+        later = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(time.time() + 3))
+        eventually(lambda: history(site, other) and history(site, other)[-1]["ScheduledAt"] > later, "a later time")
+
+    run(OFTEN)
+    site.docker("stop", "purge")
+    await_clock()
+    site.docker("rename", "purge", "purge-old")
+    began = time.strftime("%Y-%m-%dT%H:%M:%S", time.gmtime())
+    run("off")
+    await_clock()
+    succeeded = [each for each in history(site, "shop_app") if each["State"] == "succeeded"]
+    assert not [each for each in succeeded if each["StartedAt"] >= began]
