@@ -1,32 +1,15 @@
 #include "workloads/services/leader/task_placement.h"
 
 #include <algorithm>
-#include <functional>
 
 #include "base/fault.h"
 #include "workloads/services/leader/volume_groups.h"
-#include "workloads/services/plan/run_ties.h"
 #include "workloads/services/plan/unplaced.h"
 #include "workloads/services/spec/constraint.h"
 #include "workloads/services/spec/shared_directory.h"
 
 namespace services {
 namespace {
-
-const scheduler::Rejection* rejectionOf(const std::string& node,
-                                        const scheduler::Placement& placement) {
-  auto found = std::ranges::find(placement.rejected, node, &scheduler::Rejection::id);
-  return found == placement.rejected.end() ? nullptr : &*found;
-}
-
-std::string obstacleOn(const std::string& node, const scheduler::Placement& placement) {
-  const scheduler::Rejection* found = rejectionOf(node, placement);
-  if (!found) return "has left the cluster";
-  if (found->filter == "availability") return found->message.substr(0, found->message.find(';'));
-  if (found->filter == "health") return "is down";
-  if (found->filter == "max-per-node") return "is full: " + std::string(perNodeLimitReached);
-  return "cannot run the task: " + found->message;
-}
 
 // Returns whether the task's node did not have the address of one of its published ports.
 bool lackedAddress(const Task& task) {
@@ -39,60 +22,6 @@ bool isMissingDirectory(const std::string& error) {
   const auto has = [&error](const char* text) { return error.find(text) != std::string::npos; };
   return has("bind source path does not exist") ||
          (has("failed to mount local volume") && has("no such file or directory"));
-}
-
-// Returns the node on which the service runs, or last ran with its bind mount, or an empty string.
-std::string nodeOfService(const Service& service, const TaskBook& tasks, const VolumeHomes& homes) {
-  for (const auto& [id, task] : tasks.tasksOf(service.id)) {
-    if (isLive(task) && !task.node.empty()) return task.node;
-  }
-  Task first;
-  first.slot = 1;
-  return homes.bindHomeOf(service, first, volumesOf(service, first));
-}
-
-DirectoryUser directoryUserOf(const Service& service, const TaskBook& tasks,
-                              const VolumeHomes& homes) {
-  DirectoryUser user{service.asked.name, DirectoryUser::Kind::service,
-                     hostDirectoriesOf(service.spec), nodeOfService(service, tasks, homes)};
-  if (isJob(service.asked.mode)) user.kind = DirectoryUser::Kind::step;
-  if (service.asked.isScheduled) user.kind = DirectoryUser::Kind::scheduled;
-  Task slot;
-  slot.slot = 1;
-  const TaskVolumes volumes = homes.localVolumesOf(service, slot);
-  user.isPinned = !volumes.single.empty() || !service.asked.constraints.empty();
-  if (user.node.empty() && service.asked.isScheduled && !volumes.single.empty())
-    user.node = homes.find(volumes.single.front(), nullptr, {}).node;
-  bool isSpread = isGlobal(service.asked.mode);
-  // Replicas on several nodes have their directories on shared storage.
-  for (; service.asked.replicas > 1 && slot.slot <= service.asked.replicas; slot.slot++) {
-    const std::string home = homes.bindHomeOf(service, slot, volumes);
-    isSpread = isSpread || (!home.empty() && home != user.node);
-  }
-  if (isSpread) user.node.clear();
-  if (isSpread || (user.node.empty() && !service.asked.isScheduled))
-    user.spreadBy = service.asked.constraints;
-  return user;
-}
-
-// Of a node that is down or starting, only the name and the ID are sure to be known.
-labels::Policy namesOnly(labels::Policy policy) {
-  std::erase_if(policy.constraints, [](const labels::Rule& each) {
-    return each.field != "node.name" && each.field != "node.id";
-  });
-  return policy;
-}
-
-labels::Policy withConstraints(labels::Policy policy, const std::vector<std::string>& constraints) {
-  for (const std::string& each : constraints)
-    policy.constraints.push_back(readConstraint(each).rule);
-  return policy;
-}
-
-std::vector<DirectoryWriter> onNodes(std::vector<DirectoryWriter> writers,
-                                     const std::set<std::string>& nodes) {
-  std::erase_if(writers, [&nodes](const auto& each) { return !nodes.contains(each.node); });
-  return writers;
 }
 
 }  // namespace
@@ -141,67 +70,6 @@ TaskPlacement::Choice TaskPlacement::choose(const Service& service, const Task& 
   std::erase_if(assigned_, [this](const auto& each) { return !tasks_.find(each.second); });
   for (const std::string& each : volumes.single) assigned_[each] = task.id;
   return choice;
-}
-
-// A scheduled job has no running task that would keep it on its node. On another node it would
-// succeed with the wrong directory, and stay there. Returns neither a node nor a reason if it is
-// tied to no node that its constraints allow.
-TaskPlacement::Choice TaskPlacement::chooseForRun(const Service& service, const Task& task,
-                                                  labels::Policy policy, const std::string& home,
-                                                  const std::string& volumeHome) {
-  std::vector<DirectoryUser> users;
-  for (const Service* each : siblingsOf(service, directory_))
-    users.push_back(directoryUserOf(*each, tasks_, homes_));
-  RunTies ties = runTiesOf(hostDirectoriesOf(service.spec), users);
-  const labels::Policy own = withConstraints({}, service.asked.constraints),
-                       ownNames = namesOnly(own);
-  if (!std::ranges::all_of(ownNames.constraints, labels::isNegative)) ties.constraints.clear();
-  policy = withConstraints(std::move(policy), ties.constraints);
-  const std::set<std::string> allowed = scheduler_.fitting(own).keeping;
-  const std::set<std::string> named = scheduler_.fitting(ownNames).keeping;
-  const std::set<std::string> kept =
-      scheduler_.fitting(namesOnly(withConstraints(own, ties.constraints))).keeping;
-
-  std::vector<DirectoryWriter> writers = onNodes(ties.sources, named);
-  if (writers.empty()) {
-    writers = onNodes(onNodes(ties.fixedPeers, allowed), kept);
-    // Jobs that save different volumes to one path each have that directory on their own node.
-    std::erase_if(writers, [&](const DirectoryWriter& each) {
-      const Service* peer = directory_.service(each.service).object;
-      return peer && homes_.mountsApplicationVolume(*peer, each.node) &&
-             homes_.mountsApplicationVolume(service, volumeHome);
-    });
-  }
-  const auto apart =
-      std::ranges::adjacent_find(writers, std::not_equal_to(), &DirectoryWriter::node);
-  if (apart != writers.end()) {
-    const auto describe = [this](const DirectoryWriter& each) {
-      return each.service + " writes " + each.directory + " on node " + homes_.nameOf(each.node);
-    };
-    return {"", "the job's directories are on different nodes: " + describe(apart[0]) + ", and " +
-                    describe(apart[1]) +
-                    "; run them on one node, or give the job a constraint on node.hostname"};
-  }
-
-  const bool isTied = !writers.empty();
-  std::string node = isTied ? writers.front().node : "";
-  if (node.empty() && volumeHome.empty()) {
-    writers = onNodes(onNodes(ties.freePeers, allowed), kept);
-    if (!writers.empty()) node = writers.front().node;
-    if (kept.contains(home)) node = home;
-  }
-  if (node.empty() && ties.constraints.empty()) return {};
-  const bool mayFollow = volumeHome.empty() && !isTied && !ties.constraints.empty();
-  if (node.empty()) node = volumeHome;
-  if (node.empty()) return chooseAnyNode(service, task, policy, true);
-  const scheduler::Placement placement = placeOn(service, task, policy, node);
-  if (!placement.candidates.empty()) return {node};
-  // A node that is down is rejected for that, before its labels are examined.
-  const scheduler::Rejection* rejection = rejectionOf(node, placement);
-  if (mayFollow && rejection && rejection->filter == "constraint")
-    return chooseAnyNode(service, task, policy, true);
-  return {"", "waiting for node " + homes_.nameOf(node) + ", which has the job's bind mount and " +
-                  obstacleOn(node, placement)};
 }
 
 // Returns neither a node nor a reason if the task has to move.
@@ -312,7 +180,7 @@ std::string TaskPlacement::chooseBySharedDirectory(const Service& service, const
   std::string node;
   const size_t ownConstraints = policy.constraints.size();
   for (const Service* other : servicesSharingDirectory(service, directory_)) {
-    if (node.empty()) node = nodeOfService(*other, tasks_, homes_);
+    if (node.empty()) node = nodeOf(*other);
     policy = withConstraints(std::move(policy), other->asked.constraints);
   }
   if (node.empty() && policy.constraints.size() == ownConstraints) return {};
@@ -360,6 +228,15 @@ labels::Policy TaskPlacement::policyOn(const Task& task, labels::Policy policy,
   const Task* replaced = task.desired == Desired::ready ? replacedBy(task) : nullptr;
   if (replaced && replaced->node == node) policy.replaces = replaced->container;
   return policy;
+}
+
+std::string TaskPlacement::nodeOf(const Service& service) const {
+  for (const auto& [id, task] : tasks_.tasksOf(service.id)) {
+    if (isLive(task) && !task.node.empty()) return task.node;
+  }
+  Task first;
+  first.slot = 1;
+  return homes_.bindHomeOf(service, first, volumesOf(service, first));
 }
 
 const Task* TaskPlacement::previousOf(const Task& task) const {

@@ -60,6 +60,9 @@ class TaskPlacement {
                                       labels::Policy policy);
   scheduler::Placement placeOn(const Service& service, const Task& task,
                                const labels::Policy& policy, const std::string& node);
+  // Returns the node on which the service runs, or last ran with its bind mount, or an empty
+  // string.
+  std::string nodeOf(const Service& service) const;
   const Task* previousOf(const Task& task) const;
   std::string assignedNode(const std::string& volume) const;
 

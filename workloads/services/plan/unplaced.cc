@@ -55,4 +55,19 @@ std::string whyNowhere(const scheduler::Placement& placement) {
   return "no suitable node" + (text.empty() ? "" : " (" + text + ")");
 }
 
+const scheduler::Rejection* rejectionOf(const std::string& node,
+                                        const scheduler::Placement& placement) {
+  auto found = std::ranges::find(placement.rejected, node, &scheduler::Rejection::id);
+  return found == placement.rejected.end() ? nullptr : &*found;
+}
+
+std::string obstacleOn(const std::string& node, const scheduler::Placement& placement) {
+  const scheduler::Rejection* found = rejectionOf(node, placement);
+  if (!found) return "has left the cluster";
+  if (found->filter == "availability") return found->message.substr(0, found->message.find(';'));
+  if (found->filter == "health") return "is down";
+  if (found->filter == "max-per-node") return "is full: " + std::string(perNodeLimitReached);
+  return "cannot run the task: " + found->message;
+}
+
 }  // namespace services

@@ -17,4 +17,10 @@ inline constexpr std::string_view waitingForVolume = "no suitable node (volume "
 // "no suitable node (insufficient resources on 2 nodes; missing plugin on 1 node)"
 std::string whyNowhere(const scheduler::Placement& placement);
 
+// Returns why the scheduler has rejected the node, or nullptr.
+const scheduler::Rejection* rejectionOf(const std::string& node,
+                                        const scheduler::Placement& placement);
+// Returns that reason as the predicate of a sentence about the node, such as "is down".
+std::string obstacleOn(const std::string& node, const scheduler::Placement& placement);
+
 }  // namespace services

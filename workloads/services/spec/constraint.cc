@@ -83,4 +83,10 @@ std::string spreadLabel(std::string_view descriptor) {
   return {};
 }
 
+labels::Policy withConstraints(labels::Policy policy, const std::vector<std::string>& constraints) {
+  for (const std::string& each : constraints)
+    policy.constraints.push_back(readConstraint(each).rule);
+  return policy;
+}
+
 }  // namespace services

@@ -5,7 +5,9 @@
 
 #include <string>
 #include <string_view>
+#include <vector>
 
+#include "labels/policy.h"
 #include "labels/rule.h"
 
 namespace services {
@@ -17,6 +19,7 @@ struct Constraint {
 // KEY==VALUE or KEY!=VALUE. The value is a whole one, in any case of letters. A node without such a
 // label is as one whose label is empty.
 Constraint readConstraint(std::string_view text);
+labels::Policy withConstraints(labels::Policy policy, const std::vector<std::string>& constraints);
 
 // Returns the label that a spread preference names, as labels::Policy::spreadBy has it. The result
 // is empty unless the descriptor is node.labels.KEY or engine.labels.KEY.
