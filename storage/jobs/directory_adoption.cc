@@ -38,8 +38,8 @@ std::string slotOf(const User& user) {
   return name == user.labels.end() ? "" : name->second.substr(0, name->second.rfind('.'));
 }
 
-// Returns the container that speaks for each label source and slot on this node. Slots can have
-// different directories.
+// Returns the container whose labels apply for each label source and slot on this node. Slots can
+// have different directories.
 std::map<std::pair<std::string, std::string>, User> currentUsersOfBinds(const Site& site) {
   std::map<std::pair<std::string, std::string>, User> current;
   std::set<std::string> live;
@@ -143,8 +143,8 @@ void DirectoryAdoption::prefer(Wanted& known, Wanted other, const Volume* object
   if (other.source.name != known.source.name && other.source.labels != known.source.labels)
     known.source.overruled = other.source.name;
   if (known.source.overruled.empty()) known.source.overruled = other.source.overruled;
-  known.rivals.merge(other.rivals);
-  if (other.source.name != known.source.name) known.rivals.insert(other.source.name);
+  known.competitors.merge(other.competitors);
+  if (other.source.name != known.source.name) known.competitors.insert(other.source.name);
 }
 
 DirectoryAdoption::Survey DirectoryAdoption::survey() const {
@@ -196,8 +196,9 @@ std::string DirectoryAdoption::selectorOf(const Volume& directory) const {
 }
 
 // Returns the ID of a container that has given up a directory which its predecessor selected. One
-// that mounts another path says nothing, because it may be another slot, or have a typo.
-std::string DirectoryAdoption::releaserOf(const Volume& directory, const Survey& found) const {
+// that mounts another path does not count, because it may be another slot, or have a typo.
+std::string DirectoryAdoption::deselectingContainerOf(const Volume& directory,
+                                                      const Survey& found) const {
   const auto source = found.sources.find(directory.labelSource);
   if (source == found.sources.end()) return {};
   const auto isOfDirectory = [&](const BindMount& bind) {
@@ -217,20 +218,20 @@ bool DirectoryAdoption::mustWaitToTakeOver(const Volume& directory, const Wanted
                                            const Survey& found) {
   constexpr std::chrono::minutes takeOverAfter(10);
   if (directory.labelSource.empty()) return false;
-  Rivals& rivals = rivals_[directory.id];
+  Competitors& competitors = competitors_[directory.id];
   if (found.sources.contains(directory.labelSource)) {
     if (!wanted.source.overruled.empty())
-      rivals.sources.insert(wanted.rivals.begin(), wanted.rivals.end());
-    rivals.aloneSince.reset();
-    rivals.areKnown = true;
+      competitors.sources.insert(wanted.competitors.begin(), wanted.competitors.end());
+    competitors.aloneSince.reset();
+    competitors.areKnown = true;
     return false;
   }
   // After a restart of droverd, only the project is known.
-  const bool isSibling = !rivals.areKnown && !directory.project.empty() &&
+  const bool isSibling = !competitors.areKnown && !directory.project.empty() &&
                          wanted.source.project == directory.project &&
                          wanted.source.labels != directory.containerLabels;
-  std::optional<base::Time>& since = rivals.aloneSince;
-  if (!isSibling && !rivals.sources.contains(wanted.source.name)) {
+  std::optional<base::Time>& since = competitors.aloneSince;
+  if (!isSibling && !competitors.sources.contains(wanted.source.name)) {
     since.reset();
     return false;
   }
@@ -249,7 +250,7 @@ void DirectoryAdoption::reconcile() {
   if (!areLinksCurrent(site_)) chores_.run("follow the links of bind mounts", followLinks(site_));
   const Survey found = survey();
   std::erase_if(examined_, [&](const auto& each) { return !found.wanted.contains(each.first); });
-  std::erase_if(rivals_, [this](const auto& each) { return !site_.volumes.find(each.first); });
+  std::erase_if(competitors_, [this](const auto& each) { return !site_.volumes.find(each.first); });
   std::map<const Volume*, Wanted> selected;
   for (const auto& [path, wanted] : found.wanted) {
     if (const Volume* object = objectAt(path)) {
@@ -268,7 +269,7 @@ void DirectoryAdoption::reconcile() {
     // The labels outlive their container, until one with its name comes without them.
     const bool isSelected = selected.contains(each);
     Wanted& wanted = selected[each];
-    if (!isSelected) wanted.container = releaserOf(*each, found);
+    if (!isSelected) wanted.container = deselectingContainerOf(*each, found);
     if (mustWaitToTakeOver(*each, wanted, found)) {
       site_.reports.setWarning(each->id, "labels",
                                "the storage labels of " + wanted.source.name + " apply once " +

@@ -40,8 +40,8 @@ class DirectoryAdoption {
     std::string container;  // its ID
     bool isExplicit = false, isPrivileged = false, isWriter = false;
     int64_t created = 0;
-    std::vector<std::string> outer = {};  // the container's selected paths above it
-    std::set<std::string> rivals = {};    // the other sources that select the directory
+    std::vector<std::string> outer = {};     // the container's selected paths above it
+    std::set<std::string> competitors = {};  // the other sources that select the directory
   };
   struct Survey {
     std::map<std::string, Wanted> wanted;  // by path
@@ -52,7 +52,7 @@ class DirectoryAdoption {
   void noteState(const std::string& id, const catalog::ContainerFacts& facts);
   Survey survey() const;
   const Volume* objectAt(const std::string& path) const;
-  std::string releaserOf(const Volume& directory, const Survey& found) const;
+  std::string deselectingContainerOf(const Volume& directory, const Survey& found) const;
   bool mustWaitToTakeOver(const Volume& directory, const Wanted& wanted, const Survey& found);
   void reconcile();
   base::Task<> examine(std::string path, Wanted wanted);
@@ -67,12 +67,12 @@ class DirectoryAdoption {
     std::string realPath;
   };
   std::map<std::string, Examined> examined_;  // the paths without an object of their own
-  struct Rivals {
+  struct Competitors {
     std::set<std::string> sources;
     bool areKnown = false;                 // this process has seen the source whose labels apply
     std::optional<base::Time> aloneSince;  // without the source whose labels apply
   };
-  std::map<std::string, Rivals> rivals_;  // by the directory's ID
+  std::map<std::string, Competitors> competitors_;  // by the directory's ID
   std::set<std::string> published_;
   std::set<std::string> running_;  // the IDs of this node's containers with bind mounts
   Chores chores_;

@@ -22,7 +22,7 @@ bool writesToAny(const DirectoryUser& user, const std::map<std::string, bool>& d
                              [&user](const auto& each) { return writesTo(user, each.first); });
 }
 
-// Returns the users that something else than the job keeps on their node.
+// Returns the users that cannot move to the job's node.
 std::vector<const DirectoryUser*> fixedUsersOf(const std::vector<DirectoryUser>& users) {
   std::vector<const DirectoryUser*> fixed, free;
   for (const DirectoryUser& each : users)
