@@ -74,10 +74,10 @@ std::vector<Volume> Snapshots::capturableGroups(const std::vector<std::string>& 
 }
 
 base::Task<> Snapshots::sync(std::vector<Volume> group) {
-  co_await awaitCommands(site_, group, nullptr);
+  const bool wasIdle = co_await awaitCommands(site_, group, nullptr);
   const base::KeyedLock::Guard lock = co_await site_.locks.acquire(captureLock, idsOf(group));
   base::KeyedLock::Guard commands;
-  co_await holdCommands(site_, group, commands);
+  co_await holdCommands(site_, group, wasIdle, commands);
   // A move or a restore may have had the lock.
   if (std::ranges::any_of(group, [this](const Volume& each) {
         const Volume* now = site_.volumes.find(each.id);
@@ -160,11 +160,11 @@ base::Task<std::string> Snapshots::take(std::vector<Volume> volumes, Snapshot ki
 // No part runs a hook or stops a container while another one waits here for a dump.
 base::Task<> Snapshots::lock(std::vector<std::string> ids, Progress progress, Locks& held) {
   // A restore, which ends the command, must not find the locks taken meanwhile.
-  co_await awaitCommands(site_, groupsOf(ids), std::move(progress));
+  const bool wasIdle = co_await awaitCommands(site_, groupsOf(ids), std::move(progress));
   held.repositories = co_await site_.locks.acquire(snapshotLock, ids);
   co_await holdDumps(site_, groupsOf(ids), held.dumps);
   held.files = co_await site_.locks.acquire(captureLock, idsOf(groupsOf(ids)));
-  co_await holdCommands(site_, groupsOf(ids), held.commands);
+  co_await holdCommands(site_, groupsOf(ids), wasIdle, held.commands);
 }
 
 base::Task<> Snapshots::takePart(Progress progress, Party& party, std::string request) {

@@ -62,8 +62,8 @@ base::Task<std::vector<User>> writersToStop(Site& site, std::vector<Volume> volu
   co_return co_await writersOf(site, std::move(volumes));
 }
 
-base::Task<> awaitCommands(Site& site, std::vector<Volume> volumes, Progress progress) {
-  if (!site.runsCommand) co_return;
+base::Task<bool> awaitCommands(Site& site, std::vector<Volume> volumes, Progress progress) {
+  if (!site.runsCommand) co_return true;
   const std::vector<User> writers = co_await writersToStop(site, std::move(volumes));
   const auto busy = std::ranges::find_if(writers, site.runsCommand, &User::id);
   if (busy != writers.end() && progress)
@@ -72,16 +72,17 @@ base::Task<> awaitCommands(Site& site, std::vector<Volume> volumes, Progress pro
   while (site.context.loop.now() < until &&
          std::ranges::any_of(writers, site.runsCommand, &User::id))
     co_await base::sleepFor(site.context.loop, milliseconds(250));
+  co_return std::ranges::none_of(writers, site.runsCommand, &User::id);
 }
 
-base::Task<> holdCommands(Site& site, std::vector<Volume> volumes, base::KeyedLock::Guard& held) {
+base::Task<> holdCommands(Site& site, std::vector<Volume> volumes, bool waits,
+                          base::KeyedLock::Guard& held) {
   const std::vector<User> writers = co_await writersToStop(site, volumes);
   std::vector<std::string> ids;
   ids.reserve(writers.size());
   for (const User& each : writers) ids.push_back(each.id);
   held = co_await site.locks.acquire(commandLock, std::move(ids));
-  // A command can have started while the caller waited for its other locks.
-  co_await awaitCommands(site, std::move(volumes), nullptr);
+  if (waits) co_await awaitCommands(site, std::move(volumes), nullptr);
 }
 
 bool areCommandsHeld(const Site& site, const std::string& container) {

@@ -49,10 +49,12 @@ class Writers {
 // Returns the containers that a snapshot of these volumes stops.
 base::Task<std::vector<User>> writersToStop(Site& site, std::vector<Volume> volumes);
 // Waits, for at most an hour, until no scheduled command runs in a container that a snapshot of
-// these volumes stops.
-base::Task<> awaitCommands(Site& site, std::vector<Volume> volumes, Progress progress);
-// The same, and no further command starts in them until `held` is released.
-base::Task<> holdCommands(Site& site, std::vector<Volume> volumes, base::KeyedLock::Guard& held);
+// these volumes stops. Returns false if one still runs.
+base::Task<bool> awaitCommands(Site& site, std::vector<Volume> volumes, Progress progress);
+// No further command starts in those containers until `held` is released. With `waits`, it also
+// waits for one that has started since awaitCommands().
+base::Task<> holdCommands(Site& site, std::vector<Volume> volumes, bool waits,
+                          base::KeyedLock::Guard& held);
 bool areCommandsHeld(const Site& site, const std::string& container);
 
 labels::Consistency strictestConsistency(const std::vector<Volume>& volumes);
