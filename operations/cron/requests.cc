@@ -193,9 +193,11 @@ base::Task<api::CronRun> Requests::runNow(const catalog::ApiRequest& request) {
   if (!node.empty()) started = co_await commands_.startOn(node, runs);
   if (!started.isKnown)
     throw base::ApiError(503, "cannot start job " + job.name + ": " + started.error);
+  if (node.empty()) throw base::ApiError(409, "job " + job.name + " has no running container");
   if (started.taken.empty())
-    throw base::ApiError(
-        409, "job " + job.name + " has no running container, or a snapshot is stopping it");
+    throw base::ApiError(409, "the container of job " + job.name +
+                                  " cannot run a command now, as during a snapshot that stops it; "
+                                  "try again later");
   co_return shownRun(run);
 }
 
