@@ -124,6 +124,16 @@ Test(storage_formats, snapshots_are_merged_found_and_expired) {
   cr_expect(expired.size() == 1 && expired[0].id == "ab2");
 }
 
+// The tags are those of docs/design/storage.md. Every later release must read them.
+Test(storage_formats, a_stored_snapshot_keeps_its_exclusions) {
+  SnapshotList all;
+  addSnapshots(all, R"([{"id":"0a1b","tags":["id=ab","at=1000","exclude=%2Fcache%0A*.a%2Cb"]}])",
+               &Snapshot::onNodes, "n1");
+  cr_assert_eq(all.size(), 1);
+  cr_expect(all[0].exclusions == "/cache\n*.a,b");
+  cr_expect_eq(std::ranges::count(tagsOf(all[0], ""), ','), 2, "restic splits tags at commas");
+}
+
 Test(storage_formats, an_execs_output_may_be_cut_anywhere) {
   const std::string stream = streamFrame(2, "@scanned sent=") + streamFrame(1, "da") +
                              streamFrame(2, "12\nFatal: \x1b\n") + streamFrame(1, "ta") +
