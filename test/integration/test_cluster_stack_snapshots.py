@@ -43,7 +43,8 @@ def test_a_failed_migration_is_undone_with_its_data(site, shop, tmp_path):
     shop.directory.awaits(bool, "the directory is adopted")
     shop("v2", starts=False, status=1)
     # The deploy ends with the first service that fails.
-    assert "v2" in Volume(site, "shop_data").read("schema") + (tmp_path / "files/schema").read_text()
+    eventually(lambda: "v2" in Volume(site, "shop_data").read("schema"), "the volume is migrated")
+    eventually(lambda: "v2" in (tmp_path / "files/schema").read_text(), "the directory is migrated")
 
     assert "--force" in plugin.error(site.via, "stack", "rollback", "shop", "--with-data")
     plan = site.drover("stack", "rollback", "shop", "--with-data", "--force")
