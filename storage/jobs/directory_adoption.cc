@@ -5,6 +5,7 @@
 #include "docker/mount_source.h"
 #include "labels/protected_label.h"
 #include "labels/update_labels.h"
+#include "labels/words.h"
 #include "storage/jobs/label_sources.h"
 #include "storage/jobs/linked_sources.h"
 #include "storage/jobs/volume_access.h"
@@ -30,6 +31,11 @@ bool isPrivileged(const Site& site, const User& user) {
   catalog::ProtectedObjects* objects = site.context.restrictions.protectedObjects;
   return objects && site.context.restrictions.hasDeployers &&
          (user.labels.contains(labels::protectedLabel) || objects->isPrivileged(user.id));
+}
+
+std::string backupTargetOf(const labels::Labels& given) {
+  const auto found = given.find(labels::backupTargetLabel);
+  return found == given.end() || labels::meansOff(found->second) ? "" : found->second;
 }
 
 // A task is named SERVICE.SLOT.ID.
@@ -133,7 +139,15 @@ void DirectoryAdoption::noteState(const std::string& id, const catalog::Containe
   }
 }
 
-// A further container on a directory must not replace the policy that it has.
+Adoption::LabelSource DirectoryAdoption::Wanted::withTarget() const {
+  Adoption::LabelSource merged = source;
+  if (!backupTarget.empty())
+    merged.labels.try_emplace(std::string(labels::backupTargetLabel), backupTarget);
+  return merged;
+}
+
+// A further container on a directory must not replace the policy that it has. Whichever labels
+// apply, the directory has a backup target as long as one of the containers names it.
 void DirectoryAdoption::prefer(Wanted& known, Wanted other, const Volume* object) {
   const auto rankOf = [object](const Wanted& each) {
     return std::tuple(each.isPrivileged, each.isWriter,
@@ -143,12 +157,19 @@ void DirectoryAdoption::prefer(Wanted& known, Wanted other, const Volume* object
   if (other.source.name != known.source.name && other.source.labels != known.source.labels)
     known.source.overruled = other.source.name;
   if (known.source.overruled.empty()) known.source.overruled = other.source.overruled;
+  if (known.backupTarget.empty() && other.isPrivileged == known.isPrivileged)
+    known.backupTarget = other.backupTarget;
   known.competitors.merge(other.competitors);
   if (other.source.name != known.source.name) known.competitors.insert(other.source.name);
 }
 
 DirectoryAdoption::Survey DirectoryAdoption::survey() const {
   Survey found;
+  for (const auto& [id, entry] : site_.context.index.of(site_.context.nodes.self())) {
+    if (entry->second.state != "created" || entry->second.binds.empty()) continue;
+    if (const std::optional<User> user = recordedUser(site_, *entry))
+      found.starting.insert(directorySourceOf(*user));
+  }
   for (const auto& [place, user] : currentUsersOfBinds(site_)) {
     const std::string& source = place.first;
     found.sources[source].push_back(user);
@@ -163,6 +184,7 @@ DirectoryAdoption::Survey DirectoryAdoption::survey() const {
                     isPrivileged(site_, user),
                     std::ranges::any_of(user.binds, writesIt),
                     user.created};
+      wanted.backupTarget = backupTargetOf(wanted.source.labels);
       for (const std::string& other : earlier) {
         if (docker::isWithin(each.source, other)) wanted.outer.push_back(other);
       }
@@ -212,6 +234,21 @@ std::string DirectoryAdoption::deselectingContainerOf(const Volume& directory,
   return {};
 }
 
+// A directory that its container no longer mounts leaves its group. If it was renamed, it is lost,
+// and the rest of the group would get no snapshots.
+DirectoryAdoption::Wanted DirectoryAdoption::wantedForUnselected(const Volume& directory,
+                                                                 const Survey& found) const {
+  Wanted wanted;
+  wanted.container = deselectingContainerOf(directory, found);
+  const auto source = found.sources.find(directory.labelSource);
+  if (!wanted.container.empty() || source == found.sources.end()) return wanted;
+  labels::Labels kept = directory.containerLabels;
+  const auto group = kept.find("io.drover.snapshot.group");
+  if (group == kept.end() || labels::meansOff(group->second)) return wanted;
+  kept.erase(group);
+  return {{std::move(kept), directory.labelSource, directory.project}, source->second.front().id};
+}
+
 // A stack and a Compose project remove and start their containers one by one. The labels that were
 // overruled must not take over in between, because they would then count as the first.
 bool DirectoryAdoption::mustWaitToTakeOver(const Volume& directory, const Wanted& wanted,
@@ -226,12 +263,17 @@ bool DirectoryAdoption::mustWaitToTakeOver(const Volume& directory, const Wanted
     competitors.areKnown = true;
     return false;
   }
-  // After a restart of droverd, only the project is known.
-  const bool isSibling = !competitors.areKnown && !directory.project.empty() &&
+  // After a restart of droverd, only the project is known. A renamed service need not wait, unless
+  // it would end the backups.
+  const bool endsBackups =
+      !backupTargetOf(directory.containerLabels).empty() && wanted.backupTarget.empty();
+  const bool isSibling = (!competitors.areKnown || endsBackups) && !directory.project.empty() &&
                          wanted.source.project == directory.project &&
                          wanted.source.labels != directory.containerLabels;
+  const bool isRecreated =
+      found.starting.contains(directory.labelSource) && !wanted.source.name.empty();
   std::optional<base::Time>& since = competitors.aloneSince;
-  if (!isSibling && !competitors.sources.contains(wanted.source.name)) {
+  if (!isSibling && !isRecreated && !competitors.sources.contains(wanted.source.name)) {
     since.reset();
     return false;
   }
@@ -269,7 +311,7 @@ void DirectoryAdoption::reconcile() {
     // The labels outlive their container, until one with its name comes without them.
     const bool isSelected = selected.contains(each);
     Wanted& wanted = selected[each];
-    if (!isSelected) wanted.container = deselectingContainerOf(*each, found);
+    if (!isSelected) wanted = wantedForUnselected(*each, found);
     if (mustWaitToTakeOver(*each, wanted, found)) {
       site_.reports.setWarning(each->id, "labels",
                                "the storage labels of " + wanted.source.name + " apply once " +
@@ -285,6 +327,7 @@ void DirectoryAdoption::reconcile() {
     auto report = [this, id = each->id](const std::string& error) {
       site_.reports.setError(id, activity::relabel, error);
     };
+    wanted.source = wanted.withTarget();
     if (!wanted.container.empty() && wanted.source.differsFrom(*each)) {
       chores_.run("relabel " + each->name, relabel(each->id, std::move(wanted)), report);
     } else {
@@ -327,7 +370,7 @@ base::Task<> DirectoryAdoption::examine(std::string path, Wanted wanted) {
     if (isRestricted)
       co_await catalog::requireUnprotected(site_.context.restrictions,
                                            containersAt(site_, directory));
-    co_await adopt(located, std::move(wanted.source), labels::Labels());
+    co_await adopt(located, wanted.withTarget(), labels::Labels());
   }
   examined_[path] = {site_.context.loop.now() + examineAgainAfter, located.directory.realPath};
   publish(path, isCovered ? "" : located.refusal, !wanted.isExplicit);

@@ -42,17 +42,22 @@ class DirectoryAdoption {
     int64_t created = 0;
     std::vector<std::string> outer = {};     // the container's selected paths above it
     std::set<std::string> competitors = {};  // the other sources that select the directory
+    std::string backupTarget = {};           // of the first source in rank that names one
+    // Returns the source's labels, with that target unless they name one.
+    Adoption::LabelSource withTarget() const;
   };
   struct Survey {
     std::map<std::string, Wanted> wanted;  // by path
     // The current containers of each label source that has bind mounts.
     std::map<std::string, std::vector<User>> sources;
+    std::set<std::string> starting;  // the sources with a container that has not started yet
   };
   static void prefer(Wanted& known, Wanted other, const Volume* object);
   void noteState(const std::string& id, const catalog::ContainerFacts& facts);
   Survey survey() const;
   const Volume* objectAt(const std::string& path) const;
   std::string deselectingContainerOf(const Volume& directory, const Survey& found) const;
+  Wanted wantedForUnselected(const Volume& directory, const Survey& found) const;
   bool mustWaitToTakeOver(const Volume& directory, const Wanted& wanted, const Survey& found);
   void reconcile();
   base::Task<> examine(std::string path, Wanted wanted);

@@ -557,22 +557,62 @@ def test_a_directory_that_a_cluster_restore_left_alone_can_be_restored_with_its_
     assert site.docker("service", "ps", "--quiet", "web")
 
 
+def wiki_container(site, folder, service, given, verb=("run", "-d")):
+    """Runs a container of the Compose project `wiki` on the last node."""
+    compose = {"project": "wiki", "service": service, "container-number": "1"}
+    return site.docker(*verb, "--init", f"-v{folder}:/data", *labels({"node": site.nodes[-1].name} | SELECTS | given),
+                       *(f"--label=com.docker.compose.{key}={compose[key]}" for key in compose),
+                       "busybox", "sleep", "1d")  # fmt: skip
+
+
+def test_a_new_service_does_not_take_over_while_the_first_one_is_recreated(site, folder):
+    directory, own = Volume(site, f"{site.nodes[-1].name}:{folder}"), {"snapshot.exclude": "*.tmp"}
+    old = wiki_container(site, folder, "app", own)
+    policy = directory.awaits(bool, "the directory's object")["Policy"]
+    new = wiki_container(site, folder, "app", own, ["create"])
+    site.docker("rm", "--force", old)
+    wiki_container(site, folder, "sync", {})
+    assert directory.awaits(lambda status: "ten minutes" in str(status["Warnings"]), "the wait")["Policy"] == policy
+    site.docker("start", new)
+    assert directory.awaits(lambda status: "do not apply" in str(status["Warnings"]), "the end")["Policy"] == policy
+
+
+def test_a_directory_has_a_backup_target_while_any_container_names_one(site, lab, folder, tmp_path):
+    site.drover("backup", "target", "add", "offsite", Directory(lab, tmp_path).url)
+    directory = Volume(site, f"{site.nodes[-1].name}:{folder}")
+    wiki_container(site, folder, "sync", {})
+    directory.awaits(bool, "the directory's object")
+    app = wiki_container(site, folder, "app", {"backup.target": "offsite"})
+    directory.awaits(lambda status: status["Policy"].get("io.drover.backup.target") == "offsite", "the target")
+    site.docker("stop", app)
+    directory.snapshot("--backup")
+
+
+def test_a_renamed_directory_does_not_stop_the_snapshots_of_its_group(site, folder):
+    group, folders = {"snapshot.group": "wiki"}, [folder / each for each in ("db", "up", "uploads")]
+    db, old, new = (Volume(site, f"{site.nodes[-1].name}:{each}") for each in folders)
+    wiki_container(site, folders[0], "db", group)
+    app = wiki_container(site, folders[1], "app", group)
+    for each in (db, old):
+        each.awaits(bool, "the directory's object")
+    site.docker("rm", "--force", app)
+    folders[1].rename(folders[2])
+    wiki_container(site, folders[2], "app", group)
+    new.awaits(bool, "the new directory's object")
+    old.awaits(lambda status: "io.drover.snapshot.group" not in status["Policy"], "it leaves the group")
+    assert db.snapshot() in new.ids()
+
+
 def test_a_service_that_starts_first_after_a_restart_does_not_replace_the_policy(site, folder):
     node = site.nodes[-1]
-
-    def run(service, given):
-        compose = {"project": "wiki", "service": service, "container-number": "1"}
-        return site.docker("run", "-d", "--init", f"-v{folder}:/data", *labels({"node": node.name} | SELECTS | given),
-                           *(f"--label=com.docker.compose.{key}={compose[key]}" for key in compose),
-                           "busybox", "sleep", "1d")  # fmt: skip
-
-    directory, app = Volume(site, f"{node.name}:{folder}"), run("app", {"snapshot.exclude": "*.tmp"})
+    directory = Volume(site, f"{node.name}:{folder}")
+    app = wiki_container(site, folder, "app", {"snapshot.exclude": "*.tmp"})
     policy = directory.awaits(bool, "the directory's object")["Policy"]
     site.docker("rm", "--force", app)
     site.kill(node)
     node.start()
     site.await_ready(node)
-    run("sync", {})
+    wiki_container(site, folder, "sync", {})
     assert directory.awaits(lambda status: "ten minutes" in str(status["Warnings"]), "the wait")["Policy"] == policy
 
 
