@@ -131,9 +131,13 @@ void Jobs::addServices(const std::map<std::string, Job>& before) {
   }
 }
 
-// The labels of the newest container of a Compose service apply.
+// The labels of the newest container of a Compose service apply, unless it has exited beside an
+// earlier one, as after a failed start-first update.
 void Jobs::addContainers(const std::map<std::string, Job>& before) {
   std::map<std::string, std::pair<Job, const catalog::ContainerIndex::Entry*>> owners;
+  const auto rankOf = [](const catalog::ContainerFacts& each) {
+    return std::pair(each.running || each.state == "created", each.created);
+  };
   for (const auto& [id, container] : containers_) {
     const catalog::ContainerIndex::Entry* entry = context_.index.find(id).entry;
     if (!entry || entry->second.names.empty() ||
@@ -150,7 +154,7 @@ void Jobs::addContainers(const std::map<std::string, Job>& before) {
     owner.name = isOfProject ? (project + "_").append(service) : nameOf(facts);
     if (isOfProject) owner.group = project;
     owner.containers.push_back(id);
-    if (!newest || facts.created > newest->second.created) newest = entry;
+    if (!newest || rankOf(facts) > rankOf(newest->second)) newest = entry;
     // Under its new name, a container has a new job, which must not repeat the old one's times.
     owner.since = std::max(newest->second.created, isOfProject ? 0 : container.renamedAt);
   }

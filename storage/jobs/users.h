@@ -31,12 +31,13 @@ struct User {
 
   bool isActive() const { return state == "running" || state == "paused" || state == "restarting"; }
   bool isTask() const { return labels.contains("com.docker.swarm.task.id"); }
-  bool isEndedTask() const { return isTask() && (state == "exited" || state == "dead"); }
-  // Whether its labels speak for their service rather than the other's. A failed update leaves a
-  // newer task beside the one that runs.
+  bool hasEnded() const { return state == "exited" || state == "dead"; }
+  bool isEndedTask() const { return isTask() && hasEnded(); }
+  // Whether its labels apply to their service rather than the other's. A failed update leaves a
+  // newer container beside the one that runs.
   bool supersedes(const User& other) const {
-    return std::tuple(!isEndedTask(), created, isActive()) >
-           std::tuple(!other.isEndedTask(), other.created, other.isActive());
+    return std::tuple(!hasEnded(), created, isActive()) >
+           std::tuple(!other.hasEnded(), other.created, other.isActive());
   }
   bool writes(const std::string& volume) const;
 };

@@ -130,6 +130,19 @@ def test_a_compose_service_keeps_its_jobs_when_it_is_recreated(site, compose_v2,
     assert len(history(site, "shop_web.b")) == 2 and history(site, "shop_web.a") == []
 
 
+def test_a_container_that_has_failed_beside_its_predecessor_sets_no_jobs(site):
+    def run(word, *command):
+        compose = {"project": "shop", "service": "web", "container-number": "1"}
+        return site.docker("run", "-d", "--init", *labels({"cron.schedule": "off", "cron.command": f"echo {word}"}),
+                           *(f"--label=com.docker.compose.{key}={compose[key]}" for key in compose),
+                           "busybox", *command)  # fmt: skip
+
+    run("old", "sleep", "1d")
+    time.sleep(1)  # the time of creation has whole seconds
+    site.docker("wait", run("new", "false"))
+    eventually(lambda: site.drover("cron", "run", "shop_web") == "old", "the running container's command")
+
+
 @pytest.mark.parametrize("job, error", [
     ({"schedule": "61 * * * *", "command": "true"}, "not a valid minute"),
     ({"schedule": "@daily", "timezone": "Europe/Berln", "command": "true"}, "is not a time zone"),
