@@ -45,7 +45,8 @@ TaskPlacement::Choice TaskPlacement::choose(const Service& service, const Task& 
     if (!choice.node.empty() && !bound.node.empty() && bound.node != choice.node)
       return {"", "the job's volumes are on node " + homes_.nameOf(choice.node) +
                       ", and its bind mount is on node " + homes_.nameOf(bound.node) +
-                      "; see \"docker drover volume move\""};
+                      "; move the volumes with \"docker drover volume move\", or give the job a "
+                      "constraint on node.hostname"};
     if (!bound.node.empty() || !bound.why.empty()) choice = bound;
   }
   if (!choice.why.empty()) return choice;
