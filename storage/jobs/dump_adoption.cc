@@ -37,12 +37,15 @@ void DumpAdoption::reconcile() {
                                          std::chrono::seconds(10)))
     return controller_.wakeAfter(std::chrono::seconds(1));
   std::map<std::string, std::string> names;  // with the ID of one of their containers
+  std::set<std::string> labeled;             // also if the container is about to restart
   for (const auto& [id, entry] : site_.context.index.of(self->id)) {
     const catalog::ContainerFacts& facts = entry->second;
     if (!facts.running || facts.names.empty()) continue;
     const labels::Labels given = orchestrator::mapped(facts.labels);
     std::string name = dumpNameOf(given, facts.names.front());
-    if (!isOneOff(given) && (given.contains(labels::dumpLabel) || site_.volumes.named(name)))
+    if (isOneOff(given)) continue;
+    if (labels::dumpOf(given).isOn()) labeled.insert(name);
+    if (given.contains(labels::dumpLabel) || site_.volumes.named(name))
       names.emplace(std::move(name), id);
   }
   for (const auto& [name, container] : names) {
@@ -50,7 +53,8 @@ void DumpAdoption::reconcile() {
     const Volume* dump = site_.volumes.named(name);
     if (!sources.empty()) {
       reconcileDump(name, *std::ranges::max_element(sources, {}, &User::created));
-    } else if (dump && site_.isHome(*dump) && !dump->containerLabels.empty()) {
+    } else if (!labeled.contains(name) && dump && site_.isHome(*dump) &&
+               !dump->containerLabels.empty()) {
       // Its container has come back without the label.
       chores_.run("relabel " + name, relabel(*dump, Adoption::LabelSource(), container));
     }

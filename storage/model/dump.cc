@@ -53,7 +53,8 @@ sed -e '1,/^.connect /s/^DROP DATABASE IF EXISTS \(.*\);/UPDATE pg_database SET 
 
 // The system databases are left out, because they do not load into another version. A client
 // that is configured for utf8 would turn characters of four bytes into question marks. With a
-// binary log, a server refuses most stored functions unless it trusts their creators.
+// binary log, a server refuses most stored functions unless it trusts their creators. Under
+// LOCK TABLES, MariaDB cannot load a table whose default comes from a sequence.
 constexpr Preset mysqlPreset{
     R"sh(
 client=$(command -v mariadb || echo mysql) dumper=$(command -v mariadb-dump || echo mysqldump)
@@ -76,7 +77,7 @@ END
 if [ $# = 0 ]; then echo "the server has no database that $user can read" >&2; exit 1; fi
 case $("$dumper" --help) in *set-gtid-purged*) gtid=--set-gtid-purged=OFF ;; *) gtid= ;; esac
 exec "$dumper" $login --user="$user" $gtid --single-transaction --routines --events \
-  --add-drop-database --hex-blob --no-tablespaces --max-allowed-packet=1G --databases -- "$@"
+  --add-drop-database --skip-add-locks --hex-blob --no-tablespaces --max-allowed-packet=1G --databases -- "$@"
 )sh",
     R"sh(exec "$admin" --host=127.0.0.1 --user="$user" ping)sh",
     R"sh(

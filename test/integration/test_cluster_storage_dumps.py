@@ -134,6 +134,18 @@ def test_a_dump_that_is_not_whole_is_never_stored(site):
     assert "does not load a dump" in dump.refuses("restore", "--force")
 
 
+def test_a_database_that_crashes_at_each_start_keeps_its_policy(site):
+    policy = {"snapshot.dump": "echo rows", "snapshot.keep": "last=100"} | BY_HAND
+    site.docker("run", "-d", "--restart=always", "--name=crashing", *labels(policy),
+                "busybox", "sh", "-c", "until [ -e /broken ]; do sleep 0.1; done")  # fmt: skip
+    dump = dump_of(site, "crashing")
+    before = dump.status()["Policy"]
+    site.via.cli("exec", "crashing", "touch", "/broken")
+    eventually(lambda: int(site.docker("inspect", "--format={{.RestartCount}}", "crashing")) > 5, "long pauses")
+    site.docker("rm", "--force", "crashing")
+    assert dump.status()["Policy"] == before and before["io.drover.snapshot.keep"] == "last=100"
+
+
 def test_a_dump_is_not_stored_when_droverd_dies_in_the_middle(site):
     dump = dumped(site, "seq 500000; touch /halfway; until [ -e /go ]; do sleep 0.1; done; echo end")
     home = dump.home
@@ -200,6 +212,7 @@ def test_a_load_replaces_a_database_with_all_of_its_characters(site):
         return site.docker("exec", "-i", name, "sh", "-c", client, input=statements.encode())
 
     sql("CREATE DATABASE café CHARSET utf8mb4; USE café; CREATE TABLE posts AS SELECT 'hi 😀' AS text")
+    sql("USE café; CREATE SEQUENCE ids; CREATE TABLE a (id INT DEFAULT NEXTVAL(ids)); INSERT INTO a VALUES ()")
     site.docker("exec", name, "sh", "-c", r"printf '[client]\ndefault-character-set=utf8\n' >/etc/my.cnf")
     dump = dump_of(site, name)
     dump.snapshot()
