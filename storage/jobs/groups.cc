@@ -50,6 +50,31 @@ std::vector<Volume> closureOf(const Volume& volume, Neighbors neighbors) {
   return group;
 }
 
+bool isReplacedTask(const Site& site, const User& user) {
+  const auto service = user.labels.find("com.docker.swarm.service.id");
+  if (!user.isEndedTask() || service == user.labels.end()) return false;
+  return std::ranges::any_of(site.context.index.of(site.context.nodes.self()), [&](auto& each) {
+    const std::string* other = catalog::findLabel(each.second->second.labels, service->first);
+    return each.second->second.running && other && *other == service->second;
+  });
+}
+
+// Returns the directories that the container joins to no group: those of which it mounts only a
+// part, and all those of a task that has been replaced, because its successor may mount others.
+std::set<std::string> ungroupedDirectoriesOf(const Site& site,
+                                             const catalog::ContainerIndex::Entry& entry) {
+  const std::optional<User> user =
+      entry.second.binds.empty() ? std::nullopt : recordedUser(site, entry);
+  if (!user) return {};
+  if (!isReplacedTask(site, *user)) return user->partial;
+  std::set<std::string> all(user->mounted.begin(), user->mounted.end());
+  std::erase_if(all, [&site](const std::string& name) {
+    const Volume* volume = site.volumes.named(name);
+    return !volume || !volume->isDirectory();
+  });
+  return all;
+}
+
 // Returns the names of the volumes that each of its writers on this node writes to.
 std::optional<std::set<std::string>> writtenNames(const Site& site, const Volume& volume) {
   std::optional<std::set<std::string>> names;
@@ -57,20 +82,13 @@ std::optional<std::set<std::string>> writtenNames(const Site& site, const Volume
     const std::optional<User> user = recordedUser(site, *entry);
     if (!user || !user->writes(volume.name)) continue;
     if (!names) names.emplace();
+    const std::set<std::string> apart = ungroupedDirectoriesOf(site, *entry);
     for (const std::string& each : user->written) {
-      if (!user->partial.contains(each) && !user->partial.contains(volume.name))
-        names->insert(each);
+      if (!apart.contains(each) && !apart.contains(volume.name)) names->insert(each);
     }
   }
   if (names) names->erase(volume.name);
   return names;
-}
-
-std::set<std::string> partialDirectoriesOf(const Site& site,
-                                           const catalog::ContainerIndex::Entry& entry) {
-  const std::optional<User> user =
-      entry.second.binds.empty() ? std::nullopt : recordedUser(site, entry);
-  return user ? user->partial : std::set<std::string>();
 }
 
 // A container that copies or inspects files while the application is removed does not end a group.
@@ -102,11 +120,11 @@ std::vector<Volume> groupOf(const Site& site, const Volume& volume) {
     std::vector<const Volume*> others =
         users.empty() ? companionsOf(site, each) : std::vector<const Volume*>();
     for (const auto* user : users) {
-      const std::set<std::string> partial = partialDirectoriesOf(site, *user);
-      if (partial.contains(each.name)) continue;
+      const std::set<std::string> apart = ungroupedDirectoriesOf(site, *user);
+      if (apart.contains(each.name)) continue;
       for (const std::string& name : namesMountedBy(site, user->second)) {
         const Volume* other = site.volumes.named(name);
-        if (other && !partial.contains(name) && site.isHome(*other) &&
+        if (other && !apart.contains(name) && site.isHome(*other) &&
             mayShareContainers(each, *other))
           others.push_back(other);
       }

@@ -9,6 +9,16 @@ bool meansNewest(const std::string& reference) {
   return reference.empty() || reference == "latest";
 }
 
+// Returns whether a running container writes to the directory, and does not mount the volume.
+bool isWrittenApart(const Site& site, const Volume& directory, const Volume& volume) {
+  const std::optional<cluster::NodeId> home = cluster::NodeId::parse(directory.home);
+  return home && std::ranges::any_of(recordedUsersOn(site, *home, directory.name), [&](auto* each) {
+           const std::optional<User> user = recordedUser(site, *each);
+           return user && user->isActive() && user->writes(directory.name) &&
+                  std::ranges::count(user->mounted, volume.name) == 0;
+         });
+}
+
 std::string withWarnings(std::string why, const std::vector<std::string>& warnings) {
   for (const std::string& each : warnings) why += "; " + each;
   return why;
@@ -108,6 +118,10 @@ base::Task<std::vector<RestoreSource>> withItsGroup(Site& site, RestoreSource so
     if (member->policy.isAlone || source.volume.policy.isAlone) {
       warnings.push_back("volume " + member->name + " is in snapshot " + snapshot.id +
                          ", but no longer in the group, so it keeps its current data");
+    } else if (member->isDirectory() && isWrittenApart(site, *member, source.volume)) {
+      throw base::ApiError(409, "snapshot " + snapshot.id + " also has directory " + member->name +
+                                    ", which another container now writes; pass --only to restore "
+                                    "each volume alone");
     } else {
       members.push_back(*member);
     }

@@ -636,3 +636,35 @@ def test_each_slot_has_its_directory_protected_also_after_a_failed_update(site, 
                 "--container-label-add=io.drover.snapshot.schedule=9h", "shards")  # fmt: skip
     eventually(lambda: "rollback_completed" in site.docker("service", "inspect", "shards"), "the rollback")
     have_schedule("7h")
+
+
+def test_a_restore_does_not_roll_back_a_directory_that_another_container_has_taken(site, folder):
+    media = Volume(site, f"{site.nodes[-1].name}:{folder.parent}/media")
+    app = Bound(site, folder, SELECTS | {"snapshot.paths": "all"}, f"-v{folder.parent}/media:/media")
+    media.awaits(bool, "the second directory's object")
+    app.snapshot("--name=monday")
+    site.docker("rm", "--force", app.container)
+    app = Bound(site, folder)
+    Bound(site, folder.parent / "media").sh("touch /data/photo")
+    eventually(lambda: media.name not in app.status().get("Group", ()), "the group is dissolved")
+    assert "another container now writes" in app.refuses("restore", "--force", at="monday")
+    assert (folder.parent / "media/photo").exists()
+
+
+def test_the_former_directory_of_a_service_leaves_its_group(site, folder):
+    node, paths = site.nodes[-1], [folder / "old", folder / "new"]
+    old, new = (Volume(site, f"{node.name}:{each}") for each in paths)
+    for each in paths:
+        each.mkdir()
+        (each / "file").touch()
+    site.docker("service", "create", "--quiet", "--init", "--no-resolve-image", "--name=wiki",
+                f"--constraint=node.hostname=={node.name}", "--mount=type=volume,src=wiki,dst=/db",
+                f"--mount=type=bind,src={paths[0]},dst=/data", "--container-label=io.drover.snapshot.paths=/data",
+                "--container-label=io.drover.snapshot.schedule=7h", "busybox", "sleep", "1d")  # fmt: skip
+    old.awaits(bool, "the directory's object")
+    old.snapshot()
+    site.docker("service", "update", "--quiet", "--no-resolve-image", f"--mount-add=type=bind,src={paths[1]},dst=/data",
+                "wiki")  # fmt: skip
+    new.awaits(bool, "the new directory's object")
+    shutil.rmtree(paths[0])
+    assert new.snapshot() in Volume(site, "wiki").ids()
