@@ -240,7 +240,7 @@ base::Task<> Rollbacks::saveCurrent(Part& part) {
     co_await snapshots_.takeStopped(volumes, part.safety);
   } else {
     isSaved = co_await saveReplicas(site_, volumes, part.safety);
-    const Snapshot found{newSnapshotId()};
+    const Snapshot found{newSnapshotId(), 0, part.safety.name + "-files"};
     for (const Volume& each : volumes) {
       const bool hasFiles = co_await saveSuccessor(site_, each, found);
       if (hasFiles)
