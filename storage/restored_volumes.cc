@@ -195,6 +195,10 @@ base::Task<> RestoredVolumes::restoreVolume(std::string id, std::string value) {
   const bool isBack = existing && existing->backupId == old->backupId;
   const std::string& target = old->policy.backupTarget;
   const bool isListed = backups_.contains(old->backupId) && !backups_[old->backupId].all.empty();
+  if (!old->policy.isShared && target.empty() && old->initializedTargets.contains(run_.target.id))
+    throw std::runtime_error(
+        "it no longer had a backup target; its earlier backups remain in volumes/" + old->backupId +
+        " on the target, for use with restic");
   if (!old->policy.isShared && (target.empty() || (old->initializedTargets.empty() && !isListed)))
     throw std::runtime_error("it has no backup");
   if (!old->policy.isShared && target != run_.target.name) {

@@ -94,6 +94,9 @@ base::Task<> Pauses::supervise(std::shared_ptr<Pause> pause) {
   if (pause->isRefused)
     pause->error =
         "cannot pause a container: " + pause->output.substr(6, pause->output.find('\n') - 6);
+  if (pause->isRefused && pause->error.find("is restarting") != std::string::npos)
+    pause->error +=
+        "; if it keeps crashing, stop it with \"docker stop\" and take the snapshot again";
   if (!isResumed) {
     if (pause->error.empty()) pause->error = "the process that paused the containers has died";
     co_await errorOf(resume(pause->containers, pause->marker));
