@@ -7,6 +7,7 @@
 #include "base/url.h"
 #include "base/wall_clock.h"
 #include "cluster/agent/environments.h"
+#include "cluster/catalog/retiring_name.h"
 #include "docker/status_text.h"
 
 namespace logs {
@@ -128,8 +129,9 @@ base::Task<> Keeper::beforeRemoval(std::string object) {
   const std::shared_ptr<Reading> reading = found->second;
   if (isNew) {
     const catalog::ContainerFacts& facts = entry->second;
-    tasks_.spawn(keep({entry->first, facts.names.front(), keptLabels(facts.labels), facts.created,
-                       base::unixTime(), ""},
+    const std::string& name = facts.names.front();
+    tasks_.spawn(keep({entry->first, catalog::parseRetiringName(name, entry->first).value_or(name),
+                       keptLabels(facts.labels), facts.created, base::unixTime(), ""},
                       reading));
   }
   const base::Time began = context_.loop.now();
