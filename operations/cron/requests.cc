@@ -115,14 +115,28 @@ base::Task<Requests::Runs> Requests::runsOf(Job job) {
 }
 
 base::Task<api::CronHistory> Requests::history(const catalog::ApiRequest& request) {
-  Runs runs = co_await runsOf(jobs_.get(request.object));
+  Job job = co_await awaitJob(request.object);
+  Runs runs = co_await runsOf(std::move(job));
   api::CronHistory shown{{}, std::move(runs.warnings)};
   for (const auto& each : runs.all) shown.runs.push_back(shownRun(each.first));
   co_return shown;
 }
 
+// The record of a container's start arrives a moment after the start has returned.
+base::Task<Job> Requests::awaitJob(std::string reference) {
+  for (int attempt = 0; attempt < 20; attempt++) {
+    try {
+      co_return jobs_.get(reference);
+    } catch (const base::ApiError& error) {
+      if (error.status() != 404) throw;
+    }
+    co_await base::sleepFor(context_.loop, base::milliseconds(50));
+  }
+  co_return jobs_.get(reference);
+}
+
 base::Task<Job> Requests::admit(const catalog::ApiRequest& request) {
-  const Job job = jobs_.get(request.object);
+  const Job job = co_await awaitJob(request.object);
   if (!request.principal.isAdmin())
     co_await catalog::requireUnprotected(context_.restrictions, jobs_.ownersOf(job));
   co_return job;

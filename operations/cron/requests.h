@@ -31,6 +31,7 @@ class Requests {
   base::Task<catalog::Content<>> output(const catalog::ApiRequest& request);
   std::string outputHere(const docker::Query& query);
   base::Task<api::CronRun> runNow(const catalog::ApiRequest& request);
+  base::Task<Job> awaitJob(std::string reference);
   base::Task<Job> admit(const catalog::ApiRequest& request);
 
   catalog::Context& context_;
