@@ -8,6 +8,7 @@
 #include "base/size.h"
 #include "labels/update_labels.h"
 #include "workloads/apps/model/mapping_parts.h"
+#include "workloads/services/spec/scheduled_jobs.h"
 #include "workloads/services/spec/task_files.h"
 
 namespace apps {
@@ -359,6 +360,10 @@ class ServiceMapper {
       label = host_.text();
     }
     spec_.setLabels(inContainerSpec("Labels"), ofTasks);
+    if (mustComplete() && services::cronJobsOf(services::ServiceSpec(spec_.text())).ofService())
+      mapping_.warn(service_,
+                    "no service waits for this scheduled job, because a deploy starts no run; "
+                    "start one with \"docker drover cron run\", or add a job without a schedule");
   }
 
   Mapping& mapping_;
