@@ -219,7 +219,7 @@ def test_a_load_replaces_a_database_with_all_of_its_characters(site):
     sql("CREATE TABLE café.migrated (id INT)")
     load, exported = load_of(site, dump)
     site.docker("exec", "-i", name, *load, input=exported)
-    assert sql("SHOW TABLES FROM café; SELECT * FROM café.posts") == "posts\nhi 😀"
+    assert sql("SHOW TABLES FROM café; SELECT * FROM café.posts") == "a\nids\nposts\nhi 😀"
 
 
 def test_a_snapshot_that_stops_the_container_waits_for_its_dump(site):
