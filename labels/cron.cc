@@ -125,15 +125,21 @@ CronJobs cronJobsOf(const Labels& labels) {
   std::map<std::string, CronDraft> drafts;
   CronJobs result;
   try {
-    for (const auto& [key, value] : labels) {
-      try {
-        if (key.starts_with(cronPrefix)) readCronLabel(key, value, drafts);
-        if (key.starts_with(swarmCronjobPrefix) && isSwarmCronjob)
-          readSwarmCronjobLabel(key, value, drafts[""]);
-      } catch (const BadValue& bad) {
-        throw Problem{key, characterAt(value, bad.at), bad.what, bad.nearest};
+    // drover's labels are read last, so that they override those of swarm-cronjob.
+    for (const std::string_view prefix : {swarmCronjobPrefix, cronPrefix}) {
+      for (const auto& [key, value] : labels) {
+        if (!key.starts_with(prefix)) continue;
+        try {
+          if (prefix == cronPrefix) {
+            readCronLabel(key, value, drafts);
+          } else if (isSwarmCronjob) {
+            readSwarmCronjobLabel(key, value, drafts[""]);
+          }
+        } catch (const BadValue& bad) {
+          throw Problem{key, characterAt(value, bad.at), bad.what, bad.nearest};
+        }
+        if (drafts.size() > maxCronJobs) throw Problem{key, 0, "there can be at most 20 jobs", ""};
       }
-      if (drafts.size() > maxCronJobs) throw Problem{key, 0, "there can be at most 20 jobs", ""};
     }
     for (auto& [name, draft] : drafts) result.jobs.push_back(completedJob(name, std::move(draft)));
   } catch (const Problem& problem) {

@@ -24,6 +24,8 @@ Test(cron_labels, swarm_cronjob_labels_count_only_when_enabled) {
   const labels::CronJobs found = labels::cronJobsOf(set);
   cr_assert_not_null(found.ofService());
   cr_expect_eq(found.ofService()->swarmReplicas, 3);
+  set["io.drover.cron.schedule"] = "off";
+  cr_expect_not(labels::cronJobsOf(set).jobs.at(0).schedule.isOn());
 }
 
 Test(cron_labels, a_problem_names_its_label) {
