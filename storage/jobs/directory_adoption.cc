@@ -33,9 +33,9 @@ bool isPrivileged(const Site& site, const User& user) {
          (user.labels.contains(labels::protectedLabel) || objects->isPrivileged(user.id));
 }
 
-std::string backupTargetOf(const labels::Labels& given) {
+bool namesTarget(const labels::Labels& given) {
   const auto found = given.find(labels::backupTargetLabel);
-  return found == given.end() || labels::meansOff(found->second) ? "" : found->second;
+  return found != given.end() && !labels::meansOff(found->second);
 }
 
 // A task is named SERVICE.SLOT.ID.
@@ -139,15 +139,7 @@ void DirectoryAdoption::noteState(const std::string& id, const catalog::Containe
   }
 }
 
-Adoption::LabelSource DirectoryAdoption::Wanted::withTarget() const {
-  Adoption::LabelSource merged = source;
-  if (!backupTarget.empty())
-    merged.labels.try_emplace(std::string(labels::backupTargetLabel), backupTarget);
-  return merged;
-}
-
-// A further container on a directory must not replace the policy that it has. Whichever labels
-// apply, the directory has a backup target as long as one of the containers names it.
+// A further container on a directory must not replace the policy that it has.
 void DirectoryAdoption::prefer(Wanted& known, Wanted other, const Volume* object) {
   const auto rankOf = [object](const Wanted& each) {
     return std::tuple(each.isPrivileged, each.isWriter,
@@ -157,8 +149,7 @@ void DirectoryAdoption::prefer(Wanted& known, Wanted other, const Volume* object
   if (other.source.name != known.source.name && other.source.labels != known.source.labels)
     known.source.overruled = other.source.name;
   if (known.source.overruled.empty()) known.source.overruled = other.source.overruled;
-  if (known.backupTarget.empty() && other.isPrivileged == known.isPrivileged)
-    known.backupTarget = other.backupTarget;
+  if (known.wantsBackups.empty()) known.wantsBackups = other.wantsBackups;
   known.competitors.merge(other.competitors);
   if (other.source.name != known.source.name) known.competitors.insert(other.source.name);
 }
@@ -184,7 +175,7 @@ DirectoryAdoption::Survey DirectoryAdoption::survey() const {
                     isPrivileged(site_, user),
                     std::ranges::any_of(user.binds, writesIt),
                     user.created};
-      wanted.backupTarget = backupTargetOf(wanted.source.labels);
+      if (namesTarget(wanted.source.labels)) wanted.wantsBackups = source;
       for (const std::string& other : earlier) {
         if (docker::isWithin(each.source, other)) wanted.outer.push_back(other);
       }
@@ -234,14 +225,14 @@ std::string DirectoryAdoption::deselectingContainerOf(const Volume& directory,
   return {};
 }
 
-// A directory that its container no longer mounts leaves its group. If it was renamed, it is lost,
-// and the rest of the group would get no snapshots.
+// A directory that is lost, and that its container no longer mounts, was probably renamed. It
+// leaves its group, whose other members would get no snapshots.
 DirectoryAdoption::Wanted DirectoryAdoption::wantedForUnselected(const Volume& directory,
                                                                  const Survey& found) const {
   Wanted wanted;
   wanted.container = deselectingContainerOf(directory, found);
   const auto source = found.sources.find(directory.labelSource);
-  if (!wanted.container.empty() || source == found.sources.end()) return wanted;
+  if (!wanted.container.empty() || !directory.loss || source == found.sources.end()) return wanted;
   labels::Labels kept = directory.containerLabels;
   const auto group = kept.find("io.drover.snapshot.group");
   if (group == kept.end() || labels::meansOff(group->second)) return wanted;
@@ -266,7 +257,7 @@ bool DirectoryAdoption::mustWaitToTakeOver(const Volume& directory, const Wanted
   // After a restart of droverd, only the project is known. A renamed service need not wait, unless
   // it would end the backups.
   const bool endsBackups =
-      !backupTargetOf(directory.containerLabels).empty() && wanted.backupTarget.empty();
+      namesTarget(directory.containerLabels) && !namesTarget(wanted.source.labels);
   const bool isSibling = (!competitors.areKnown || endsBackups) && !directory.project.empty() &&
                          wanted.source.project == directory.project &&
                          wanted.source.labels != directory.containerLabels;
@@ -327,9 +318,13 @@ void DirectoryAdoption::reconcile() {
     auto report = [this, id = each->id](const std::string& error) {
       site_.reports.setError(id, activity::relabel, error);
     };
-    wanted.source = wanted.withTarget();
     if (!wanted.container.empty() && wanted.source.differsFrom(*each)) {
       chores_.run("relabel " + each->name, relabel(each->id, std::move(wanted)), report);
+    } else if (!wanted.wantsBackups.empty() && !namesTarget(wanted.source.labels) &&
+               each->policy.backupTarget.empty()) {
+      report("it gets no backups, because the labels of " + wanted.source.name +
+             " apply and only " + wanted.wantsBackups +
+             " names a backup target; give both the same storage labels");
     } else {
       report("");
     }
@@ -370,7 +365,7 @@ base::Task<> DirectoryAdoption::examine(std::string path, Wanted wanted) {
     if (isRestricted)
       co_await catalog::requireUnprotected(site_.context.restrictions,
                                            containersAt(site_, directory));
-    co_await adopt(located, wanted.withTarget(), labels::Labels());
+    co_await adopt(located, std::move(wanted.source), labels::Labels());
   }
   examined_[path] = {site_.context.loop.now() + examineAgainAfter, located.directory.realPath};
   publish(path, isCovered ? "" : located.refusal, !wanted.isExplicit);

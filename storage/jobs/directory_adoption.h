@@ -42,9 +42,7 @@ class DirectoryAdoption {
     int64_t created = 0;
     std::vector<std::string> outer = {};     // the container's selected paths above it
     std::set<std::string> competitors = {};  // the other sources that select the directory
-    std::string backupTarget = {};           // of the first source in rank that names one
-    // Returns the source's labels, with that target unless they name one.
-    Adoption::LabelSource withTarget() const;
+    std::string wantsBackups = {};           // one of all those sources that names a backup target
   };
   struct Survey {
     std::map<std::string, Wanted> wanted;  // by path

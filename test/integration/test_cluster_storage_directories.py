@@ -577,15 +577,13 @@ def test_a_new_service_does_not_take_over_while_the_first_one_is_recreated(site,
     assert directory.awaits(lambda status: "do not apply" in str(status["Warnings"]), "the end")["Policy"] == policy
 
 
-def test_a_directory_has_a_backup_target_while_any_container_names_one(site, lab, folder, tmp_path):
+def test_a_backup_target_that_is_overruled_is_an_error(site, lab, folder, tmp_path):
     site.drover("backup", "target", "add", "offsite", Directory(lab, tmp_path).url)
     directory = Volume(site, f"{site.nodes[-1].name}:{folder}")
     wiki_container(site, folder, "sync", {})
     directory.awaits(bool, "the directory's object")
-    app = wiki_container(site, folder, "app", {"backup.target": "offsite"})
-    directory.awaits(lambda status: status["Policy"].get("io.drover.backup.target") == "offsite", "the target")
-    site.docker("stop", app)
-    directory.snapshot("--backup")
+    wiki_container(site, folder, "app", {"backup.target": "offsite"})
+    eventually(lambda: "it gets no backups" in str(inventory(site)[directory.name]), "the error")
 
 
 def test_a_renamed_directory_does_not_stop_the_snapshots_of_its_group(site, folder):
@@ -599,6 +597,7 @@ def test_a_renamed_directory_does_not_stop_the_snapshots_of_its_group(site, fold
     folders[1].rename(folders[2])
     wiki_container(site, folders[2], "app", group)
     new.awaits(bool, "the new directory's object")
+    plugin.run(site.via, "volume", "snapshot", db.name, status=None)  # notices the loss
     old.awaits(lambda status: "io.drover.snapshot.group" not in status["Policy"], "it leaves the group")
     assert db.snapshot() in new.ids()
 
