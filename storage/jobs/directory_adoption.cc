@@ -38,12 +38,6 @@ bool namesTarget(const labels::Labels& given) {
   return found != given.end() && !labels::meansOff(found->second);
 }
 
-// A task is named SERVICE.SLOT.ID.
-std::string slotOf(const User& user) {
-  const auto name = user.labels.find("com.docker.swarm.task.name");
-  return name == user.labels.end() ? "" : name->second.substr(0, name->second.rfind('.'));
-}
-
 // Returns the container whose labels apply for each label source and slot on this node. Slots can
 // have different directories.
 std::map<std::pair<std::string, std::string>, User> currentUsersOfBinds(const Site& site) {
@@ -56,7 +50,7 @@ std::map<std::pair<std::string, std::string>, User> currentUsersOfBinds(const Si
     if (!user || isOneOff(user->labels)) continue;
     const std::string source = directorySourceOf(*user);
     if (!user->isEndedTask()) live.insert(source);
-    User& known = current.emplace(std::pair(source, slotOf(*user)), *user).first->second;
+    User& known = current.emplace(std::pair(source, user->slot()), *user).first->second;
     if (user->supersedes(known)) known = *user;
   }
   std::erase_if(current, [&live](const auto& each) {

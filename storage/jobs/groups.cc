@@ -50,12 +50,14 @@ std::vector<Volume> closureOf(const Volume& volume, Neighbors neighbors) {
   return group;
 }
 
+// Returns whether the task has ended, and its slot has one on this node that runs or is newer.
 bool isReplacedTask(const Site& site, const User& user) {
-  const auto service = user.labels.find("com.docker.swarm.service.id");
-  if (!user.isEndedTask() || service == user.labels.end()) return false;
+  if (!user.isEndedTask()) return false;
+  const std::string slot = user.slot() + ".";
   return std::ranges::any_of(site.context.index.of(site.context.nodes.self()), [&](auto& each) {
-    const std::string* other = catalog::findLabel(each.second->second.labels, service->first);
-    return each.second->second.running && other && *other == service->second;
+    const catalog::ContainerFacts& other = each.second->second;
+    const std::string* name = catalog::findLabel(other.labels, "com.docker.swarm.task.name");
+    return name && name->starts_with(slot) && (other.running || other.created > user.created);
   });
 }
 

@@ -9,12 +9,12 @@ bool meansNewest(const std::string& reference) {
   return reference.empty() || reference == "latest";
 }
 
-// Returns whether a running container writes to the directory, and does not mount the volume.
+// Returns whether a container writes to the directory, and does not mount the volume.
 bool isWrittenApart(const Site& site, const Volume& directory, const Volume& volume) {
   const std::optional<cluster::NodeId> home = cluster::NodeId::parse(directory.home);
   return home && std::ranges::any_of(recordedUsersOn(site, *home, directory.name), [&](auto* each) {
            const std::optional<User> user = recordedUser(site, *each);
-           return user && user->isActive() && user->writes(directory.name) &&
+           return user && !user->isEndedTask() && user->writes(directory.name) &&
                   std::ranges::count(user->mounted, volume.name) == 0;
          });
 }

@@ -39,6 +39,11 @@ struct User {
     return std::tuple(!hasEnded(), created, isActive()) >
            std::tuple(!other.hasEnded(), other.created, other.isActive());
   }
+  // Returns SERVICE.SLOT for a task, and an empty string for other containers.
+  std::string slot() const {
+    const auto task = labels.find("com.docker.swarm.task.name");
+    return task == labels.end() ? "" : task->second.substr(0, task->second.rfind('.'));
+  }
   bool writes(const std::string& volume) const;
 };
 
