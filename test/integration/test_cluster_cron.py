@@ -712,7 +712,7 @@ def test_no_command_starts_in_a_container_that_a_snapshot_is_about_to_stop(site)
         refusal = plugin.run(site.via, "cron", "run", name, status=None)[1]
         site.docker("exec", name, "touch", "/data/go")
         snapshot.result()
-    assert "a snapshot is stopping" in refusal
+    assert "as during a snapshot that stops it" in refusal
     site.drover("cron", "run", name)
 
 
