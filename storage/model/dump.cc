@@ -36,6 +36,7 @@ PGUSER=$(value POSTGRES_USER PGUSER) PGPASSWORD=$(value POSTGRES_PASSWORD PGPASS
 export PGUSER="${PGUSER:-postgres}" PGPASSWORD
 case $PGHOST in /* | localhost | 127.*) ;; *) unset PGHOST ;; esac
 unset PGHOSTADDR PGSERVICE
+export PGOPTIONS="$PGOPTIONS -c default_transaction_read_only=off"
 )sh",
     "exec pg_dumpall --no-password --clean --if-exists --lock-wait-timeout=600000",
     "exec pg_isready --host=127.0.0.1",

@@ -94,6 +94,7 @@ def test_a_load_replaces_a_template_database(site):
     login = ("exec", f"--env=PGPASSWORD={databases.PASSWORD}")
     psql = (*login, name, "psql", "-U", "shop", "postgres", "-Atc")
     site.docker(*psql, 'CREATE DATABASE "Maps" IS_TEMPLATE true')
+    site.docker(*psql, 'ALTER DATABASE "Maps" SET default_transaction_read_only = on')
     dump = dump_of(site, name)
     dump.snapshot()
     load, exported = load_of(site, dump)
