@@ -162,9 +162,11 @@ std::optional<Adoption::LabelSource> Adoption::containerLabelsOf(const std::stri
                           std::back_inserter(users));
     }
   }
+  bool isWanted = false;  // by a container that still runs
   for (const auto* entry : users) {
     std::optional<User> user = recordedUser(site_, *entry);
     if (!user || !user->writes(name)) continue;
+    isWanted = isWanted || (user->isActive() && !labels::storageLabelsOf(user->labels).empty());
     const auto [known, isNew] = newest.emplace(sourceNameOf(user->labels, user->name), *user);
     if (user->supersedes(known->second)) known->second = std::move(*user);
   }
@@ -187,7 +189,7 @@ std::optional<Adoption::LabelSource> Adoption::containerLabelsOf(const std::stri
   }
   if (found) found->labels.merge(all);
   if (found && !takesContainerLabels(site_, name, found->labels)) return std::nullopt;
-  if (!found && volume && newest.contains(volume->labelSource)) return LabelSource();
+  if (!found && !isWanted && volume && newest.contains(volume->labelSource)) return LabelSource();
   return found;
 }
 

@@ -4,7 +4,6 @@
 #include "cluster/catalog/unprotected.h"
 #include "docker/mount_source.h"
 #include "labels/protected_label.h"
-#include "labels/update_labels.h"
 #include "labels/words.h"
 #include "storage/jobs/label_sources.h"
 #include "storage/jobs/linked_sources.h"
@@ -18,13 +17,6 @@ constexpr std::chrono::minutes examineAgainAfter(10);
 
 std::string unprotectedKey(const std::string& path) {
   return std::string(unprotectedRecords) + base::sha256(path).substr(0, 24);
-}
-
-std::string directorySourceOf(const User& user) {
-  labels::Labels own = user.labels;
-  // An image that Compose has built passes the project's labels on to any container.
-  if (!labels::isComposeReplica(own)) own.erase("com.docker.compose.service");
-  return sourceNameOf(own, user.name);
 }
 
 bool isPrivileged(const Site& site, const User& user) {
@@ -48,7 +40,7 @@ std::map<std::pair<std::string, std::string>, User> currentUsersOfBinds(const Si
     if (entry->second.state == "created" || entry->second.binds.empty()) continue;
     const std::optional<User> user = recordedUser(site, *entry);
     if (!user || isOneOff(user->labels)) continue;
-    const std::string source = directorySourceOf(*user);
+    const std::string source = sourceNameOf(user->labels, user->name);
     if (!user->isEndedTask()) live.insert(source);
     User& known = current.emplace(std::pair(source, user->slot()), *user).first->second;
     if (user->supersedes(known)) known = *user;
@@ -152,8 +144,9 @@ DirectoryAdoption::Survey DirectoryAdoption::survey() const {
   Survey found;
   for (const auto& [id, entry] : site_.context.index.of(site_.context.nodes.self())) {
     if (entry->second.state != "created" || entry->second.binds.empty()) continue;
-    if (const std::optional<User> user = recordedUser(site_, *entry))
-      found.starting.insert(directorySourceOf(*user));
+    const std::optional<User> user = recordedUser(site_, *entry);
+    if (user && !isOneOff(user->labels))
+      found.starting.insert(sourceNameOf(user->labels, user->name));
   }
   for (const auto& [place, user] : currentUsersOfBinds(site_)) {
     const std::string& source = place.first;

@@ -10,11 +10,15 @@ labels::Labels labelsIn(const rapidjson::Value& volume) {
   return labels::storageLabelsOf({given.begin(), given.end()});
 }
 
-// Compose gives a recreated container its name later.
+// Compose gives a recreated container its name later. An image that Compose has built passes the
+// labels of its service on to any container, but no number.
 std::string sourceNameOf(const labels::Labels& given, const std::string& name) {
   if (const auto service = given.find("com.docker.swarm.service.name"); service != given.end())
     return "service " + service->second;
-  const std::string service = labels::identityOf(given).fullService();
+  labels::Labels own = given;
+  if (!own.contains("com.docker.compose.container-number") && !isOneOff(own))
+    own.erase("com.docker.compose.service");
+  const std::string service = labels::identityOf(own).fullService();
   return service.empty() ? "container " + catalog::nameAfterMove(name) : "service " + service;
 }
 

@@ -577,6 +577,17 @@ def test_a_new_service_does_not_take_over_while_the_first_one_is_recreated(site,
     assert directory.awaits(lambda status: "do not apply" in str(status["Warnings"]), "the end")["Policy"] == policy
 
 
+def test_a_container_of_an_image_that_compose_built_does_not_end_a_volumes_policy(site, folder):
+    app = wiki_container(site, folder, "app", {"snapshot.keep": "last=7"}, ["run", "-d", "-vpages:/db"])
+    pages = Volume(site, "pages")
+    policy = pages.awaits(bool, "the volume's object")["Policy"]
+    site.docker("stop", app)
+    site.docker("run", "-d", "--init", "-vpages:/db", "--label=com.docker.compose.project=wiki",
+                "--label=com.docker.compose.service=app", "busybox", "sleep", "1d")  # fmt: skip
+    pages.snapshot()
+    assert pages.status()["Policy"] == policy and policy["io.drover.snapshot.keep"] == "last=7"
+
+
 def test_a_backup_target_that_is_overruled_is_an_error(site, lab, folder, tmp_path):
     site.drover("backup", "target", "add", "offsite", Directory(lab, tmp_path).url)
     directory = Volume(site, f"{site.nodes[-1].name}:{folder}")
