@@ -9,12 +9,12 @@ bool meansNewest(const std::string& reference) {
   return reference.empty() || reference == "latest";
 }
 
-// Returns whether a container writes to the directory, and does not mount the volume.
-bool isWrittenApart(const Site& site, const Volume& directory, const Volume& volume) {
-  const std::optional<cluster::NodeId> home = cluster::NodeId::parse(directory.home);
-  return home && std::ranges::any_of(recordedUsersOn(site, *home, directory.name), [&](auto* each) {
+// Returns whether a container writes to `former`, and does not mount `volume`.
+bool isWrittenApart(const Site& site, const Volume& former, const Volume& volume) {
+  const std::optional<cluster::NodeId> home = cluster::NodeId::parse(former.home);
+  return home && std::ranges::any_of(recordedUsersOn(site, *home, former.name), [&](auto* each) {
            const std::optional<User> user = recordedUser(site, *each);
-           return user && !user->isEndedTask() && user->writes(directory.name) &&
+           return user && !user->isEndedTask() && user->writes(former.name) &&
                   std::ranges::count(user->mounted, volume.name) == 0;
          });
 }
@@ -118,8 +118,9 @@ base::Task<std::vector<RestoreSource>> withItsGroup(Site& site, RestoreSource so
     if (member->policy.isAlone || source.volume.policy.isAlone) {
       warnings.push_back("volume " + member->name + " is in snapshot " + snapshot.id +
                          ", but no longer in the group, so it keeps its current data");
-    } else if (member->isDirectory() && isWrittenApart(site, *member, source.volume)) {
-      throw base::ApiError(409, "snapshot " + snapshot.id + " also has directory " + member->name +
+    } else if ((member->isDirectory() || source.volume.isDirectory()) &&
+               isWrittenApart(site, *member, source.volume)) {
+      throw base::ApiError(409, "snapshot " + snapshot.id + " also has volume " + member->name +
                                     ", which another container now writes; pass --only to restore "
                                     "each volume alone");
     } else {

@@ -658,6 +658,7 @@ def test_a_restore_does_not_roll_back_a_directory_that_another_container_has_tak
     Bound(site, folder.parent / "media").sh("touch /data/photo")
     eventually(lambda: media.name not in app.status().get("Group", ()), "the group is dissolved")
     assert "another container now writes" in app.refuses("restore", "--force", at="monday")
+    assert "another container now writes" in media.refuses("restore", "--force", at="monday")
     assert (folder.parent / "media/photo").exists()
 
 
