@@ -94,6 +94,9 @@ Snapshot RestoredVolumes::chooseBackup(const Volume& old, int64_t notAfterMs) co
   const Snapshot* newest = findSnapshot(whole, "latest", notAfterMs);
   if (newest && !newest->with.empty()) return *newest;
   if (const Snapshot* found = findSnapshot(all, "latest", notAfterMs)) return *found;
+  // The former group of a volume does not keep its half of their common backups.
+  const Snapshot* ownNewest = findSnapshot(own.all, "latest", notAfterMs);
+  if (ownNewest && old.companions.empty() && old.policy.group.empty()) return *ownNewest;
   if (!lacking.empty())
     throw std::runtime_error("it has no backup in common with volume " + lacking + " of its group");
   throw std::runtime_error(std::string("the target has no intact backup of it") +
@@ -195,10 +198,10 @@ base::Task<> RestoredVolumes::restoreVolume(std::string id, std::string value) {
   const bool isBack = existing && existing->backupId == old->backupId;
   const std::string& target = old->policy.backupTarget;
   const bool isListed = backups_.contains(old->backupId) && !backups_[old->backupId].all.empty();
-  if (!old->policy.isShared && target.empty() && old->initializedTargets.contains(run_.target.id))
+  if (!old->policy.isShared && target.empty() && !old->initializedTargets.empty())
     throw std::runtime_error(
         "it no longer had a backup target; its earlier backups remain in volumes/" + old->backupId +
-        " on the target, for use with restic");
+        " on that target, for use with restic");
   if (!old->policy.isShared && (target.empty() || (old->initializedTargets.empty() && !isListed)))
     throw std::runtime_error("it has no backup");
   if (!old->policy.isShared && target != run_.target.name) {

@@ -679,3 +679,27 @@ def test_the_former_directory_of_a_service_leaves_its_group(site, folder):
     new.awaits(bool, "the new directory's object")
     shutil.rmtree(paths[0])
     assert new.snapshot() in Volume(site, "wiki").ids()
+
+
+def test_a_cluster_restore_brings_back_a_directory_that_has_left_its_group(site, lab, folder, tmp_path):
+    target = Directory(lab, tmp_path)
+    key = site.drover("backup", "target", "add", "offsite", target.url)
+    (folder / "file").write_text("kept")
+    policy = {"backup.target": "offsite", "backup.schedule": "0 0 29 2 *"}
+    app, pages = Bound(site, folder, SELECTS | policy, "-vpages:/db"), Volume(site, "pages")
+    app.awaits(lambda status: "pages" in status["Group"], "the group")
+    app.snapshot("--backup")
+    site.docker("rm", "--force", app.container)
+    Bound(site, folder, SELECTS | policy)
+    site.docker("run", "-d", "--init", "-vpages:/db", *labels(policy), "busybox", "sleep", "1d")
+    for each in (app, pages):
+        each.awaits(lambda status: len(status["Group"]) == 1, "the group is dissolved")
+    shared = [each["ID"] for each in pages.snapshots(backups=True)]
+    pages.snapshot("--backup")
+    for each in shared:
+        pages.do("forget", "--force", "--backups", at=each)
+
+    site.destroy()
+    shutil.rmtree(folder.parent)
+    site.drover("backup", "restore-cluster", target.url, "--key-file=-", "--take-over", input=key.encode())
+    assert (folder / "file").read_text() == "kept"
