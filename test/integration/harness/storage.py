@@ -365,7 +365,10 @@ class Site:
         """The same with a second volume at /log. Returns the application, and that volume."""
         log = Volume(self, self.name("log"))
         app = self.app(policy, "-v", f"{log.name}:/log", *options, script=script, **arguments)
-        app.awaits(lambda status: log.name in status["Group"], "the group")
+        log.awaits(bool, "the second volume is adopted")
+        # Volumes that only move have no snapshots, and so no group.
+        if set(policy) != {"volumes"}:
+            app.awaits(lambda status: log.name in status["Group"], "the group")
         return app, log
 
     def job(self, id):
