@@ -9,16 +9,6 @@ bool meansNewest(const std::string& reference) {
   return reference.empty() || reference == "latest";
 }
 
-// Returns whether a container writes to `former`, and does not mount `volume`.
-bool isWrittenApart(const Site& site, const Volume& former, const Volume& volume) {
-  const std::optional<cluster::NodeId> home = cluster::NodeId::parse(former.home);
-  return home && std::ranges::any_of(recordedUsersOn(site, *home, former.name), [&](auto* each) {
-           const std::optional<User> user = recordedUser(site, *each);
-           return user && !user->isEndedTask() && user->writes(former.name) &&
-                  std::ranges::count(user->mounted, volume.name) == 0;
-         });
-}
-
 std::string withWarnings(std::string why, const std::vector<std::string>& warnings) {
   for (const std::string& each : warnings) why += "; " + each;
   return why;
@@ -118,11 +108,10 @@ base::Task<std::vector<RestoreSource>> withItsGroup(Site& site, RestoreSource so
     if (member->policy.isAlone || source.volume.policy.isAlone) {
       warnings.push_back("volume " + member->name + " is in snapshot " + snapshot.id +
                          ", but no longer in the group, so it keeps its current data");
-    } else if ((member->isDirectory() || source.volume.isDirectory()) &&
-               isWrittenApart(site, *member, source.volume)) {
+    } else if ((member->isDirectory() || source.volume.isDirectory()) && !member->removed) {
       throw base::ApiError(409, "snapshot " + snapshot.id + " also has volume " + member->name +
-                                    ", which another container now writes; pass --only to restore "
-                                    "each volume alone");
+                                    ", which has left the group; pass --only to restore each "
+                                    "volume alone");
     } else {
       members.push_back(*member);
     }

@@ -648,7 +648,7 @@ def test_each_slot_has_its_directory_protected_also_after_a_failed_update(site, 
     have_schedule("7h")
 
 
-def test_a_restore_does_not_roll_back_a_directory_that_another_container_has_taken(site, folder):
+def test_a_restore_does_not_roll_back_a_directory_that_has_left_its_group(site, folder):
     media = Volume(site, f"{site.nodes[-1].name}:{folder.parent}/media")
     app = Bound(site, folder, SELECTS | {"snapshot.paths": "all"}, f"-v{folder.parent}/media:/media")
     media.awaits(bool, "the second directory's object")
@@ -657,8 +657,8 @@ def test_a_restore_does_not_roll_back_a_directory_that_another_container_has_tak
     app = Bound(site, folder)
     Bound(site, folder.parent / "media").sh("touch /data/photo")
     eventually(lambda: media.name not in app.status().get("Group", ()), "the group is dissolved")
-    assert "another container now writes" in app.refuses("restore", "--force", at="monday")
-    assert "another container now writes" in media.refuses("restore", "--force", at="monday")
+    assert "has left the group" in app.refuses("restore", "--force", at="monday")
+    assert "has left the group" in media.refuses("restore", "--force", at="monday")
     assert (folder.parent / "media/photo").exists()
 
 
