@@ -114,8 +114,9 @@ base::Task<SnapshotList> expiredIn(Site& site, Volume volume, Places places, Sna
   }
   const int64_t manualSince = base::unixTime<milliseconds>() - site.settings.keepManual.count();
   // Labels that were lost by mistake may have kept more than the default does.
-  if (volume.effectiveLabels().empty())
-    std::erase_if(all, [](const Snapshot& each) { return each.name.empty(); });
+  labels::Labels given = volume.effectiveLabels();
+  if (volume.hasDefaultReplica) given.erase(labels::replicaCountLabel);
+  if (given.empty()) std::erase_if(all, [](const Snapshot& each) { return each.name.empty(); });
   if (volume.isDump())
     co_return withoutLargerDumps(site, volume, places, all,
                                  expiredSnapshots(all, retentions, manualSince));
