@@ -82,7 +82,12 @@ void Adoption::reconcile() {
       reconcileVolume(name, labelsIn(base::parseJson(record.value)));
   });
   std::erase_if(unusedSince_, [&](const auto& each) { return !names.contains(each.first); });
+  leftovers_.forgetIf([this](const std::string& id) {
+    const Volume* volume = site_.volumes.find(id);
+    return !volume || !site_.isHome(*volume);
+  });
   for (const auto& [id, volume] : site_.volumes.all()) {
+    if (site_.isHome(volume)) leftovers_.watch(id, base::unixTime());
     if (volume.isDirectory() && !volume.removed) reconcileDirectory(volume);
     if (volume.kind == Volume::Kind::volume && site_.isHome(volume) &&
         !names.contains(volume.name) && !volume.loss && !site_.volumes.handoverOf(volume))
@@ -149,7 +154,7 @@ void Adoption::reconcileVolume(const std::string& name, const labels::Labels& ow
 // The newest container with labels decides, and the others add the labels that it lacks. The labels
 // outlive their container, until one with its name comes without them.
 std::optional<Adoption::LabelSource> Adoption::containerLabelsOf(const std::string& name,
-                                                                 const Volume* volume) const {
+                                                                 const Volume* volume) {
   std::map<std::string, User> newest;  // by source
   const cluster::NodeId self = site_.context.nodes.self();
   auto users = volumes::usersOn(site_.context.index, self, name);
@@ -166,9 +171,16 @@ std::optional<Adoption::LabelSource> Adoption::containerLabelsOf(const std::stri
   for (const auto* entry : users) {
     std::optional<User> user = recordedUser(site_, *entry);
     if (!user || !user->writes(name)) continue;
+    // A container of `docker compose run` can be left from an earlier version of the file.
+    if (isOneOff(user->labels) && volume && !volume->labelSource.empty()) continue;
     isWanted = isWanted || (user->isActive() && !labels::storageLabelsOf(user->labels).empty());
     const auto [known, isNew] = newest.emplace(sourceNameOf(user->labels, user->name), *user);
     if (user->supersedes(known->second)) known->second = std::move(*user);
+  }
+  const auto current = volume ? newest.find(volume->labelSource) : newest.end();
+  if (current != newest.end() && isLeftover(*volume, current->second)) {
+    if (!isWanted) return std::nullopt;
+    newest.erase(current);
   }
   std::optional<LabelSource> found;
   int64_t foundCreated = 0;
@@ -191,6 +203,10 @@ std::optional<Adoption::LabelSource> Adoption::containerLabelsOf(const std::stri
   if (found && !takesContainerLabels(site_, name, found->labels)) return std::nullopt;
   if (!found && !isWanted && volume && newest.contains(volume->labelSource)) return LabelSource();
   return found;
+}
+
+bool Adoption::isLeftover(const Volume& volume, const User& chosen) {
+  return leftovers_.isLeftover(volume.id, chosen, base::unixTime());
 }
 
 base::Task<> Adoption::relabel(std::string id, LabelSource source) {

@@ -8,6 +8,7 @@
 #include <optional>
 #include <string>
 
+#include "storage/jobs/leftovers.h"
 #include "storage/jobs/restore_sources.h"
 #include "storage/jobs/users.h"
 
@@ -30,6 +31,8 @@ class Adoption {
     bool differsFrom(const Volume& volume) const;
   };
   base::Task<> relabel(std::string id, LabelSource source);
+  // See leftovers.h.
+  bool isLeftover(const Volume& volume, const User& chosen);
 
  private:
   base::Task<> describe(Volume& volume);
@@ -37,7 +40,7 @@ class Adoption {
   void reconcileDirectory(const Volume& volume);
   void reconcile();
   void reconcileVolume(const std::string& name, const labels::Labels& own);
-  std::optional<LabelSource> containerLabelsOf(const std::string& name, const Volume* volume) const;
+  std::optional<LabelSource> containerLabelsOf(const std::string& name, const Volume* volume);
   base::Task<> adoptUnlessStale(std::string name);
   base::Task<> reclaim(Volume volume);
   base::Task<> noteReturnedCopy(Volume volume);
@@ -48,6 +51,7 @@ class Adoption {
   Site& site_;
   bool hasSeenLabels_ = false;
   std::map<std::string, base::Time> unusedSince_;
+  Leftovers leftovers_;
   Chores chores_;
   catalog::Controller controller_;
 };

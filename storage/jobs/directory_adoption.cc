@@ -259,6 +259,14 @@ bool DirectoryAdoption::mustWaitToTakeOver(const Volume& directory, const Wanted
   return site_.context.loop.now() < *since + takeOverAfter;
 }
 
+bool DirectoryAdoption::isLeftover(const Volume& directory, const Wanted& wanted,
+                                   const Survey& found) {
+  const auto source = found.sources.find(directory.labelSource);
+  if (source == found.sources.end()) return false;
+  const auto chosen = std::ranges::find(source->second, wanted.container, &User::id);
+  return chosen != source->second.end() && adoption_.isLeftover(directory, *chosen);
+}
+
 void DirectoryAdoption::reconcile() {
   const std::vector<const Volume*> existing = site_.volumes.directoriesOn(site_.peers.self());
   const std::optional<cluster::Node> self = site_.peers.find(site_.peers.self());
@@ -305,7 +313,8 @@ void DirectoryAdoption::reconcile() {
     auto report = [this, id = each->id](const std::string& error) {
       site_.reports.setError(id, activity::relabel, error);
     };
-    if (!wanted.container.empty() && wanted.source.differsFrom(*each)) {
+    const bool isCurrent = !wanted.container.empty() && !isLeftover(*each, wanted, found);
+    if (isCurrent && wanted.source.differsFrom(*each)) {
       chores_.run("relabel " + each->name, relabel(each->id, std::move(wanted)), report);
     } else if (!wanted.wantsBackups.empty() && !namesTarget(wanted.source.labels) &&
                each->policy.backupTarget.empty()) {

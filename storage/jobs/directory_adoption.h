@@ -57,6 +57,7 @@ class DirectoryAdoption {
   std::string deselectingContainerOf(const Volume& directory, const Survey& found) const;
   Wanted wantedForUnselected(const Volume& directory, const Survey& found) const;
   bool mustWaitToTakeOver(const Volume& directory, const Wanted& wanted, const Survey& found);
+  bool isLeftover(const Volume& directory, const Wanted& wanted, const Survey& found);
   void reconcile();
   base::Task<> examine(std::string path, Wanted wanted);
   base::Task<> relabel(std::string id, Wanted wanted);

@@ -36,8 +36,9 @@ struct User {
   // Whether its labels apply to their service rather than the other's. A failed update leaves a
   // newer container beside the one that runs.
   bool supersedes(const User& other) const {
-    return std::tuple(!hasEnded(), created, isActive()) >
-           std::tuple(!other.hasEnded(), other.created, other.isActive());
+    if (isActive() && other.hasEnded()) return true;
+    if (hasEnded() && other.isActive()) return false;
+    return std::pair(created, !hasEnded()) > std::pair(other.created, !other.hasEnded());
   }
   // Returns SERVICE.SLOT for a task, and an empty string for other containers.
   std::string slot() const {

@@ -2,6 +2,7 @@
 
 import shutil
 import subprocess
+import time
 
 import pytest
 
@@ -586,6 +587,34 @@ def test_a_container_of_an_image_that_compose_built_does_not_end_a_volumes_polic
                 "--label=com.docker.compose.service=app", "busybox", "sleep", "1d")  # fmt: skip
     pages.snapshot()
     assert pages.status()["Policy"] == policy and policy["io.drover.snapshot.keep"] == "last=7"
+
+
+@pytest.mark.parametrize("one_off", ["True", "False"])
+def test_a_leftover_container_does_not_bring_its_labels_back(site, folder, one_off):
+    options = ["run", "-d", "-vpages:/db"]
+    old = wiki_container(site, folder, "app", {}, [*options, f"--label=com.docker.compose.oneoff={one_off}"])
+    site.docker("stop", old)
+    time.sleep(1)  # the time of creation has whole seconds
+    app = wiki_container(site, folder, "app", {"snapshot.keep": "last=7"}, options)
+    volumes = [Volume(site, "pages"), Volume(site, f"{site.nodes[-1].name}:{folder}")]
+    for each in volumes:
+        each.awaits(lambda status: "io.drover.snapshot.keep" in status["Policy"], "the policy")
+    site.docker("rm", "--force", app)
+    for each in volumes:
+        each.snapshot()
+        assert each.status()["Policy"]["io.drover.snapshot.keep"] == "last=7"
+
+
+def test_snapshots_do_not_expire_while_a_volume_has_no_labels(site, folder):
+    app = Bound(site, folder, SELECTS | {"snapshot.keep": "last=100"})
+    taken = {app.snapshot() for _ in range(15)}
+    site.docker("rm", "--force", app.container)
+    site.docker("run", "-d", "--init", f"--name={app.container}", f"-v{folder}:/data",
+                *labels({"node": app.node.name}), "busybox", "sleep", "1d")  # fmt: skip
+    app.awaits(lambda status: status["Policy"] == {}, "the labels are gone")
+    # The retention of one snapshot has ended when the next one is taken.
+    taken |= {app.snapshot(), app.snapshot()}
+    assert set(app.ids()) == taken
 
 
 def test_a_backup_target_that_is_overruled_is_an_error(site, lab, folder, tmp_path):
