@@ -171,17 +171,20 @@ std::optional<Adoption::LabelSource> Adoption::containerLabelsOf(const std::stri
   for (const auto* entry : users) {
     std::optional<User> user = recordedUser(site_, *entry);
     if (!user || !user->writes(name)) continue;
-    // A container of `docker compose run` can be left from an earlier version of the file.
-    if (isOneOff(user->labels) && volume && !volume->labelSource.empty()) continue;
-    isWanted = isWanted || (user->isActive() && !labels::storageLabelsOf(user->labels).empty());
-    const auto [known, isNew] = newest.emplace(sourceNameOf(user->labels, user->name), *user);
-    if (user->supersedes(known->second)) known->second = std::move(*user);
+    const bool hasLabels = !labels::storageLabelsOf(user->labels).empty();
+    // A container of `docker compose run` can be left from an earlier version of the file. It
+    // removes no labels, and gives way to the other containers of its service.
+    const bool isOnce = isOneOff(user->labels);
+    if (isOnce && !hasLabels) continue;
+    isWanted = isWanted || (user->isActive() && hasLabels);
+    User& known = newest.emplace(sourceNameOf(user->labels, user->name), *user).first->second;
+    if (isOnce == isOneOff(known.labels) ? user->supersedes(known) : !isOnce)
+      known = std::move(*user);
   }
   const auto current = volume ? newest.find(volume->labelSource) : newest.end();
-  if (current != newest.end() && isLeftover(*volume, current->second)) {
-    if (!isWanted) return std::nullopt;
-    newest.erase(current);
-  }
+  // The choice below must not depend on the current source, or the two could alternate for ever.
+  if (current != newest.end() && isLeftover(*volume, current->second) && !isWanted)
+    return std::nullopt;
   std::optional<LabelSource> found;
   int64_t foundCreated = 0;
   labels::Labels all;

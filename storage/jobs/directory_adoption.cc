@@ -26,8 +26,7 @@ bool isPrivileged(const Site& site, const User& user) {
 }
 
 bool namesTarget(const labels::Labels& given) {
-  const auto found = given.find(labels::backupTargetLabel);
-  return found != given.end() && !labels::meansOff(found->second);
+  return given.contains(labels::backupTargetLabel);
 }
 
 // Returns the container whose labels apply for each label source and slot on this node. Slots can

@@ -605,6 +605,31 @@ def test_a_leftover_container_does_not_bring_its_labels_back(site, folder, one_o
         assert each.status()["Policy"]["io.drover.snapshot.keep"] == "last=7"
 
 
+def test_a_stopped_writer_keeps_adding_its_labels_to_those_of_a_running_one(site, folder):
+    options, pages = ["run", "-d", "-vpages:/db"], Volume(site, "pages")
+    wiki_container(site, folder, "worker", {}, options)
+    pages.awaits(bool, "the volume's object")
+    time.sleep(1)  # the time of creation has whole seconds
+    # The engine's own socket admits labels that differ, as the tasks of one stack may have.
+    node = site.nodes[-1]
+    app = node.direct.docker("run", "-d", "--init", "-vpages:/db", *labels({"snapshot.keep": "last=7"}),
+                             "busybox", "sleep", "1d")  # fmt: skip
+    pages.awaits(lambda status: "io.drover.snapshot.keep" in status["Policy"], "the merged policy")
+    time.sleep(1)
+    pages.snapshot()
+    site.docker("stop", app)
+    pages.snapshot()
+    assert all("io.drover.snapshot.keep" in pages.status()["Policy"] for _ in range(30))
+
+
+def test_compose_run_updates_the_labels_of_a_volume_that_nothing_else_uses(site, folder):
+    options = ["run", "-d", "-vpages:/db", "--label=com.docker.compose.oneoff=True"]
+    for keep in ("last=3", "last=7"):
+        tool = wiki_container(site, folder, "tool", {"snapshot.keep": keep}, options)
+        Volume(site, "pages").awaits(lambda status: status["Policy"].get("io.drover.snapshot.keep") == keep, keep)
+        site.docker("rm", "--force", tool)
+
+
 def test_snapshots_do_not_expire_while_a_volume_has_no_labels(site, folder):
     app = Bound(site, folder, SELECTS | {"snapshot.keep": "last=100"})
     taken = {app.snapshot() for _ in range(15)}
