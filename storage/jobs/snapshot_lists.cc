@@ -58,6 +58,13 @@ SnapshotList withoutLargerDumps(Site& site, const Volume& volume, Places places,
   return expired;
 }
 
+bool hasPolicyLabels(const Volume& volume) {
+  labels::Labels given = volume.effectiveLabels();
+  given.erase(labels::volumesLabel);
+  if (volume.hasDefaultReplica) given.erase(labels::replicaCountLabel);
+  return !given.empty();
+}
+
 }  // namespace
 
 base::Task<> listSnapshots(Site& site, Volume volume, Places places, SnapshotList& all,
@@ -106,17 +113,17 @@ base::Task<std::vector<std::string>> markPartial(Site& site, Volume volume, Plac
 }
 
 base::Task<SnapshotList> expiredIn(Site& site, Volume volume, Places places, SnapshotList all) {
+  const std::vector<Volume> group = snapshotGroupOf(site, volume);
   std::vector<labels::Retention> retentions;
-  for (const Volume& each : snapshotGroupOf(site, volume)) {
+  for (const Volume& each : group) {
     if (places == Places::nodes) retentions.push_back(each.policy.snapshotsKept);
     if (places == Places::targets && (each.id == volume.id || !each.policy.backupTarget.empty()))
       retentions.push_back(each.policy.backupsKept);
   }
   const int64_t manualSince = base::unixTime<milliseconds>() - site.settings.keepManual.count();
   // Labels that were lost by mistake may have kept more than the default does.
-  labels::Labels given = volume.effectiveLabels();
-  if (volume.hasDefaultReplica) given.erase(labels::replicaCountLabel);
-  if (given.empty()) std::erase_if(all, [](const Snapshot& each) { return each.name.empty(); });
+  if (std::ranges::none_of(group, hasPolicyLabels))
+    std::erase_if(all, [](const Snapshot& each) { return each.name.empty(); });
   if (volume.isDump())
     co_return withoutLargerDumps(site, volume, places, all,
                                  expiredSnapshots(all, retentions, manualSince));
