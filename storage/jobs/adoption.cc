@@ -202,6 +202,10 @@ std::optional<Adoption::LabelSource> Adoption::containerLabelsOf(const std::stri
     found->overruled = source;
     all.insert(own.begin(), own.end());
   }
+  // A container that only asks to move does not end the policy of one that was removed.
+  if (found && volume && current == newest.end() && policyLabelsOf(found->labels).empty() &&
+      !policyLabelsOf(volume->containerLabels).empty())
+    return std::nullopt;
   if (found) found->labels.merge(all);
   if (found && !takesContainerLabels(site_, name, found->labels)) return std::nullopt;
   if (!found && !isWanted && volume && newest.contains(volume->labelSource)) return LabelSource();

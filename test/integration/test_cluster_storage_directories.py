@@ -622,6 +622,18 @@ def test_a_stopped_writer_keeps_adding_its_labels_to_those_of_a_running_one(site
     assert all("io.drover.snapshot.keep" in pages.status()["Policy"] for _ in range(30))
 
 
+def test_a_container_that_only_moves_does_not_end_the_policy_of_a_removed_one(site):
+    def run(policy):
+        return site.docker("run", "-d", "--init", "-vpages:/db", *labels(policy), "busybox", "sleep", "1d")
+
+    app, pages = run({"snapshot.keep": "last=7"}), Volume(site, "pages")
+    run({"volumes": "move"})
+    policy = pages.awaits(lambda status: "io.drover.volumes" in status["Policy"], "the merged policy")["Policy"]
+    site.docker("rm", "--force", app)
+    pages.snapshot()
+    assert pages.status()["Policy"] == policy and policy["io.drover.snapshot.keep"] == "last=7"
+
+
 def test_compose_run_updates_the_labels_of_a_volume_that_nothing_else_uses(site, folder):
     options = ["run", "-d", "-vpages:/db", "--label=com.docker.compose.oneoff=True"]
     for keep in ("last=3", "last=7"):
