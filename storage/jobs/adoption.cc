@@ -82,10 +82,12 @@ void Adoption::reconcile() {
       reconcileVolume(name, labelsIn(base::parseJson(record.value)));
   });
   std::erase_if(unusedSince_, [&](const auto& each) { return !names.contains(each.first); });
-  leftovers_.forgetIf([this](const std::string& id) {
+  const auto isGone = [this](const std::string& id) {
     const Volume* volume = site_.volumes.find(id);
     return !volume || !site_.isHome(*volume);
-  });
+  };
+  leftovers_.forgetIf(isGone);
+  std::erase_if(contributors_, [&isGone](const auto& each) { return isGone(each.first); });
   for (const auto& [id, volume] : site_.volumes.all()) {
     if (site_.isHome(volume)) leftovers_.watch(id, base::unixTime());
     if (volume.isDirectory() && !volume.removed) reconcileDirectory(volume);
@@ -207,9 +209,35 @@ std::optional<Adoption::LabelSource> Adoption::containerLabelsOf(const std::stri
       !policyLabelsOf(volume->containerLabels).empty())
     return std::nullopt;
   if (found) found->labels.merge(all);
+  if (volume && awaitsContributor(*volume, newest, found ? found->labels : labels::Labels()))
+    return std::nullopt;
   if (found && !takesContainerLabels(site_, name, found->labels)) return std::nullopt;
   if (!found && !isWanted && volume && newest.contains(volume->labelSource)) return LabelSource();
   return found;
+}
+
+// An application's containers are removed and created one by one. The labels that only some of them
+// have must not be dropped in between, or they would be missing for as long as it is down.
+bool Adoption::awaitsContributor(const Volume& volume, const std::map<std::string, User>& writers,
+                                 const labels::Labels& next) {
+  constexpr std::chrono::minutes dropAfter(10);
+  Contributors& known = contributors_[volume.id];
+  const base::Time now = site_.context.loop.now();
+  const bool lacksOne = std::ranges::any_of(
+      known.sources, [&writers](const std::string& each) { return !writers.contains(each); });
+  const bool dropsLabel = std::ranges::any_of(
+      volume.containerLabels, [&next](const auto& each) { return !next.contains(each.first); });
+  if (writers.empty() || !lacksOne || !dropsLabel) known.lackedSince.reset();
+  if (writers.empty()) return false;
+  if (lacksOne && dropsLabel) {
+    if (!known.lackedSince) known.lackedSince = now;
+    if (now < *known.lackedSince + dropAfter) return true;
+  }
+  known = {};
+  for (const auto& [source, user] : writers) {
+    if (!labels::storageLabelsOf(user.labels).empty()) known.sources.insert(source);
+  }
+  return false;
 }
 
 bool Adoption::isLeftover(const Volume& volume, const User& chosen) {

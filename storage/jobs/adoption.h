@@ -41,6 +41,8 @@ class Adoption {
   void reconcile();
   void reconcileVolume(const std::string& name, const labels::Labels& own);
   std::optional<LabelSource> containerLabelsOf(const std::string& name, const Volume* volume);
+  bool awaitsContributor(const Volume& volume, const std::map<std::string, User>& writers,
+                         const labels::Labels& next);
   base::Task<> adoptUnlessStale(std::string name);
   base::Task<> reclaim(Volume volume);
   base::Task<> noteReturnedCopy(Volume volume);
@@ -52,6 +54,11 @@ class Adoption {
   bool hasSeenLabels_ = false;
   std::map<std::string, base::Time> unusedSince_;
   Leftovers leftovers_;
+  struct Contributors {
+    std::set<std::string> sources;          // whose labels the volume has
+    std::optional<base::Time> lackedSince;  // one of them, while others were there
+  };
+  std::map<std::string, Contributors> contributors_;  // by the volume's ID
   Chores chores_;
   catalog::Controller controller_;
 };

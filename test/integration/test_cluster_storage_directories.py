@@ -634,6 +634,20 @@ def test_a_container_that_only_moves_does_not_end_the_policy_of_a_removed_one(si
     assert pages.status()["Policy"] == policy and policy["io.drover.snapshot.keep"] == "last=7"
 
 
+def test_a_volume_keeps_the_labels_of_both_writers_while_they_are_removed_one_by_one(site):
+    def run(policy):
+        return site.nodes[-1].direct.docker("run", "-d", "--init", "-vpages:/db", *labels(policy),
+                                            "busybox", "sleep", "1d")  # fmt: skip
+
+    app, pages = run({"snapshot.keep": "last=7"}), Volume(site, "pages")
+    worker = run({"snapshot.schedule": "7h"})
+    policy = pages.awaits(lambda status: len(status["Policy"]) == 2, "the merged policy")["Policy"]
+    for each in (app, worker):
+        site.docker("rm", "--force", each)
+        pages.snapshot()
+        assert pages.status()["Policy"] == policy
+
+
 def test_compose_run_updates_the_labels_of_a_volume_that_nothing_else_uses(site, folder):
     options = ["run", "-d", "-vpages:/db", "--label=com.docker.compose.oneoff=True"]
     for keep in ("last=3", "last=7"):
