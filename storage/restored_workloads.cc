@@ -2,6 +2,7 @@
 
 #include <rapidjson/pointer.h>
 
+#include "base/size.h"
 #include "base/url.h"
 #include "storage/jobs/followers.h"
 #include "workloads/services/spec/spec_json.h"
@@ -21,14 +22,24 @@ services::ServiceSpec withoutNodes(const std::string& text) {
   return spec;
 }
 
+// A service that is stopped or scaled to 0 must find its directories when it is started again.
+uint64_t slotsOf(const services::Service& service) {
+  constexpr uint64_t maxSlots = 10'000;
+  const rapidjson::Document spec = base::parseJson(service.spec);
+  const std::string_view stopped = base::text(base::child(spec, "Labels"), "io.drover.stopped");
+  return std::max(service.asked.replicas,
+                  std::clamp<uint64_t>(base::parseCount(stopped).value_or(1), 1, maxSlots));
+}
+
 }  // namespace
 
 base::Task<> RestoredWorkloads::restoreService(std::string id, std::string value) {
   std::optional<services::Service> service = services::decodeService(id, 1, value);
   if (!service) throw std::runtime_error("it is invalid");
   run_.subject = "service " + service->asked.name;
-  const std::string scale = "run \"docker service scale " + service->asked.name + "=" +
-                            std::to_string(service->asked.replicas) + "\"";
+  const uint64_t slots = slotsOf(*service);
+  const std::string scale =
+      "run \"docker service scale " + service->asked.name + "=" + std::to_string(slots) + "\"";
   const std::string release = "run \"docker service update --constraint-rm " +
                               std::string(heldConstraint) + " " + service->asked.name + "\"";
   if (const services::Service* existing = site_.services.directory.service(id).object) {
@@ -47,7 +58,7 @@ base::Task<> RestoredWorkloads::restoreService(std::string id, std::string value
   std::string missing;
   services::Task task;
   task.revision = service->revision;
-  for (task.slot = 1; task.slot <= service->asked.replicas; task.slot++) {
+  for (task.slot = 1; task.slot <= slots; task.slot++) {
     for (const std::string& each : services::volumesOf(*service, task).single) {
       volumes_.requireNotAwaited(each);
       if (!volumes_.isRestored(each) && !services::volumesOf(*service, task).mayStartEmpty)

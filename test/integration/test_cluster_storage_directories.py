@@ -783,3 +783,26 @@ def test_a_cluster_restore_brings_back_a_directory_that_has_left_its_group(site,
     shutil.rmtree(folder.parent)
     site.drover("backup", "restore-cluster", target.url, "--key-file=-", "--take-over", input=key.encode())
     assert (folder / "file").read_text() == "kept"
+
+
+def test_a_cluster_restore_keeps_a_service_without_replicas_with_its_directory(site, lab, folder, tmp_path):
+    target, home = Directory(lab, tmp_path), site.nodes[-1].name
+    key = site.drover("backup", "target", "add", "offsite", target.url)
+    (folder / "file").touch()
+    create = ("service", "create", "--quiet", "--init", "--no-resolve-image")
+    site.docker(*create, "--name=wiki", f"--constraint=node.hostname=={home}",
+                f"--mount=type=bind,src={folder},dst=/data", "--container-label=io.drover.snapshot.paths=/data",
+                "--container-label=io.drover.backup.target=offsite", "busybox", "sleep", "1d")  # fmt: skip
+    directory = Volume(site, f"{home}:{folder}")
+    directory.awaits(bool, "the directory's object")
+    site.docker("service", "update", "--quiet", "--replicas=0", f"--constraint-rm=node.hostname=={home}", "wiki")
+    directory.snapshot("--backup")
+
+    site.destroy()
+    shutil.rmtree(folder.parent)
+    site.drover("backup", "restore-cluster", target.url, "--key-file=-", input=key.encode())
+    assert site.docker("service", "inspect", "--format={{.Spec.Mode.Replicated.Replicas}}", "wiki") == "0"
+    # Without a home, the task would go to an emptier node.
+    site.docker(*create, "--name=load", "--replicas=2", f"--constraint=node.hostname=={home}", "busybox", "sleep", "1d")
+    site.docker("service", "scale", "wiki=1")
+    assert site.docker("service", "ps", "--format={{.Node}}", "--filter=desired-state=running", "wiki") == home
