@@ -64,6 +64,10 @@ std::vector<const Volume*> RestoredVolumes::restoredElsewhere(const SnapshotList
 }
 
 void RestoredVolumes::warnOfOtherTimes(const std::string& name, const Snapshot& chosen) {
+  if (!chosen.lackedBy.empty())
+    run_.job.warnings.push_back("volumes " + name + " and " + chosen.lackedBy +
+                                " of one group have no backup in common, so their data is from "
+                                "different times; check the application before you use it");
   for (const Volume* member : restoredElsewhere({chosen})) {
     if (member->restoredFrom == chosen.id) continue;
     run_.job.warnings.push_back("volumes " + name + " and " + member->name +
@@ -73,18 +77,21 @@ void RestoredVolumes::warnOfOtherTimes(const std::string& name, const Snapshot& 
   }
 }
 
-// Returns the newest backup that the other volumes of its group have too.
+// Returns the newest backup that the other volumes of its group have too. If there is none, the
+// result is the volume's own newest one, with `lackedBy` set.
 Snapshot RestoredVolumes::chooseBackup(const Volume& old, int64_t notAfterMs) const {
   const Backed& own = backups_.at(old.backupId);
   if (!own.error.empty()) throw std::runtime_error(own.error);
   SnapshotList all = own.all;
-  std::string lacking;
+  std::string unlisted;  // a member whose backups are not known
   for (Snapshot& each : all) {
     for (const std::string& member : each.with) {
       const auto other = backups_.find(member);
-      if (other != backups_.end() &&
-          std::ranges::count(other->second.all, each.id, &Snapshot::id) == 0)
-        lacking = each.lackedBy = other->second.volume.name;
+      if (other == backups_.end() ||
+          std::ranges::count(other->second.all, each.id, &Snapshot::id) > 0)
+        continue;
+      each.lackedBy = other->second.volume.name;
+      if (!other->second.error.empty()) unlisted = each.lackedBy;
     }
   }
   // A backup that was taken with --only does not match those of the other volumes.
@@ -97,8 +104,10 @@ Snapshot RestoredVolumes::chooseBackup(const Volume& old, int64_t notAfterMs) co
   // The former group of a volume does not keep its half of their common backups.
   const Snapshot* ownNewest = findSnapshot(own.all, "latest", notAfterMs);
   if (ownNewest && old.companions.empty() && old.policy.group.empty()) return *ownNewest;
-  if (!lacking.empty())
-    throw std::runtime_error("it has no backup in common with volume " + lacking + " of its group");
+  if (!unlisted.empty())
+    throw std::runtime_error("the backups of volume " + unlisted +
+                             " of its group cannot be listed");
+  if (ownNewest) return *std::ranges::find(all, ownNewest->id, &Snapshot::id);
   throw std::runtime_error(std::string("the target has no intact backup of it") +
                            (all.empty() ? "" : " from that time or earlier"));
 }
@@ -201,7 +210,7 @@ base::Task<> RestoredVolumes::restoreVolume(std::string id, std::string value) {
   if (!old->policy.isShared && target.empty() && !old->initializedTargets.empty())
     throw std::runtime_error(
         "it no longer had a backup target; its earlier backups remain in volumes/" + old->backupId +
-        " on that target, for use with restic");
+        " on the target that it had, for use with restic");
   if (!old->policy.isShared && (target.empty() || (old->initializedTargets.empty() && !isListed)))
     throw std::runtime_error("it has no backup");
   if (!old->policy.isShared && target != run_.target.name) {

@@ -785,6 +785,27 @@ def test_a_cluster_restore_brings_back_a_directory_that_has_left_its_group(site,
     assert (folder / "file").read_text() == "kept"
 
 
+def test_a_cluster_restore_takes_over_a_group_without_a_common_backup(site, lab, folder, tmp_path):
+    target = Directory(lab, tmp_path)
+    key = site.drover("backup", "target", "add", "offsite", target.url)
+    policy = {"backup.target": "offsite", "backup.schedule": "0 0 29 2 *"}
+    app, pages = Bound(site, folder, SELECTS | policy, "-vpages:/db"), Volume(site, "pages")
+    app.awaits(lambda status: "pages" in status["Group"], "the group")
+    (folder / "file").write_text("kept")
+    app.snapshot("--backup")
+    shared = [each["ID"] for each in pages.snapshots(backups=True)]
+    pages.snapshot("--backup", "--only")
+    for each in shared:
+        pages.do("forget", "--force", "--backups", at=each)
+
+    site.destroy()
+    shutil.rmtree(folder.parent)
+    warnings = plugin.run(site.via, "backup", "restore-cluster", target.url, "--key-file=-", "--take-over",
+                          input=key.encode(), timeout=300)[1]  # fmt: skip
+    assert "have no backup in common" in warnings
+    assert (folder / "file").read_text() == "kept"
+
+
 def test_a_cluster_restore_keeps_a_service_without_replicas_with_its_directory(site, lab, folder, tmp_path):
     target, home = Directory(lab, tmp_path), site.nodes[-1].name
     key = site.drover("backup", "target", "add", "offsite", target.url)
