@@ -51,7 +51,7 @@ if [ -n "$busy" ]; then echo "nothing was loaded; stop the clients of these data
 sed -e '1,/^.connect /s/^DROP DATABASE IF EXISTS \(.*\);/UPDATE pg_database SET datistemplate = false WHERE quote_ident(datname) = $n$\1$n$; &/' \
   -e "1,/^.connect /s/^\(ALTER ROLE \"*$PGUSER\"* WITH .*\) PASSWORD '[^']*'/\1/" \
   -e '1,/^.connect /s/^.connect /\\set ON_ERROR_STOP on &/' | psql --no-password --quiet postgres ||
-  { echo "the load is incomplete, and the databases after the error are missing" >&2; exit 3; })sh"};
+  { echo "the load failed; if it had begun, the databases after the error are missing" >&2; exit 3; })sh"};
 
 // The system databases are left out, because they do not load into another version. A client
 // that is configured for utf8 would turn characters of four bytes into question marks. With a
