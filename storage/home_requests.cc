@@ -148,7 +148,7 @@ base::Task<std::string> HomeRequests::addDirectory(std::string request) {
   for (const Volume* each : site_.volumes.directoriesOn(wanted.home)) existing.insert(each->id);
   // The labels of a member who may only read it give way to the same labels of any container.
   const bool isReader = !asked.isAdmin && !mayMembersWrite(site_, wanted);
-  const Adoption::LabelSource none;
+  const LabelSource none;
   const labels::Labels defaults = isReader ? added : labels::Labels();
   const std::string id = co_await operations_.directories.adopt(located, none, defaults);
   if (!asked.isAdmin) {

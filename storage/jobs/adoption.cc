@@ -36,11 +36,6 @@ base::Task<> provideHome(Site& site, const Volume& volume) {
                               : createEngineVolume(site, volume.definition);
 }
 
-bool Adoption::LabelSource::differsFrom(const Volume& volume) const {
-  return labels != volume.containerLabels || name != volume.labelSource ||
-         (!project.empty() && project != volume.project);
-}
-
 Adoption::Adoption(Site& site)
     : site_(site),
       chores_(site.context, controller_),
@@ -82,14 +77,11 @@ void Adoption::reconcile() {
       reconcileVolume(name, labelsIn(base::parseJson(record.value)));
   });
   std::erase_if(unusedSince_, [&](const auto& each) { return !names.contains(each.first); });
-  const auto isGone = [this](const std::string& id) {
-    const Volume* volume = site_.volumes.find(id);
+  std::erase_if(writerLabels_, [this](const auto& each) {
+    const Volume* volume = site_.volumes.find(each.first);
     return !volume || !site_.isHome(*volume);
-  };
-  leftovers_.forgetIf(isGone);
-  std::erase_if(contributors_, [&isGone](const auto& each) { return isGone(each.first); });
+  });
   for (const auto& [id, volume] : site_.volumes.all()) {
-    if (site_.isHome(volume)) leftovers_.watch(id, base::unixTime());
     if (volume.isDirectory() && !volume.removed) reconcileDirectory(volume);
     if (volume.kind == Volume::Kind::volume && site_.isHome(volume) &&
         !names.contains(volume.name) && !volume.loss && !site_.volumes.handoverOf(volume))
@@ -128,7 +120,7 @@ void Adoption::reconcileVolume(const std::string& name, const labels::Labels& ow
                              !source || source->overruled.empty()
                                  ? ""
                                  : "the storage labels of " + source->overruled +
-                                       " differ from those of the newer " + source->name +
+                                       " differ from the newer ones of " + source->name +
                                        ", and apply only where that has none");
     if (source && source->differsFrom(*volume))
       chores_.run("relabel " + name, relabel(volume->id, std::move(*source)));
@@ -153,11 +145,7 @@ void Adoption::reconcileVolume(const std::string& name, const labels::Labels& ow
   }
 }
 
-// The newest container with labels decides, and the others add the labels that it lacks. The labels
-// outlive their container, until one with its name comes without them.
-std::optional<Adoption::LabelSource> Adoption::containerLabelsOf(const std::string& name,
-                                                                 const Volume* volume) {
-  std::map<std::string, User> newest;  // by source
+std::vector<User> Adoption::recordedWritersOf(const std::string& name, const Volume* volume) const {
   const cluster::NodeId self = site_.context.nodes.self();
   auto users = volumes::usersOn(site_.context.index, self, name);
   // A task can reach a device from another node than its home.
@@ -169,79 +157,29 @@ std::optional<Adoption::LabelSource> Adoption::containerLabelsOf(const std::stri
                           std::back_inserter(users));
     }
   }
-  bool isWanted = false;  // by a container that still runs
+  std::vector<User> writers;
   for (const auto* entry : users) {
     std::optional<User> user = recordedUser(site_, *entry);
-    if (!user || !user->writes(name)) continue;
-    const bool hasLabels = !labels::storageLabelsOf(user->labels).empty();
-    // A container of `docker compose run` can be left from an earlier version of the file. It
-    // removes no labels, and gives way to the other containers of its service.
-    const bool isOnce = isOneOff(user->labels);
-    if (isOnce && !hasLabels) continue;
-    isWanted = isWanted || (user->isActive() && hasLabels);
-    User& known = newest.emplace(sourceNameOf(user->labels, user->name), *user).first->second;
-    if (isOnce == isOneOff(known.labels) ? user->supersedes(known) : !isOnce)
-      known = std::move(*user);
+    if (user && user->writes(name)) writers.push_back(std::move(*user));
   }
-  const auto current = volume ? newest.find(volume->labelSource) : newest.end();
-  // The choice below must not depend on the current source, or the two could alternate for ever.
-  if (current != newest.end() && isLeftover(*volume, current->second) && !isWanted)
-    return std::nullopt;
-  std::optional<LabelSource> found;
-  int64_t foundCreated = 0;
-  labels::Labels all;
-  for (const auto& [source, user] : newest) {
-    const labels::Labels own = labels::storageLabelsOf(user.labels);
-    if (own.contains(labels::volumesLabel)) all[labels::volumesLabel] = "move";
-    const int64_t rank = own.size() > own.count(labels::volumesLabel) ? user.created : 0;
-    if (own.empty() || (found && rank <= foundCreated)) continue;
-    found = {own, source, projectOf(user.labels)};
-    foundCreated = rank;
+  return writers;
+}
+
+// Returns nothing if the volume's labels are to stay as they are.
+std::optional<LabelSource> Adoption::containerLabelsOf(const std::string& name,
+                                                       const Volume* volume) {
+  WriterLabels unadopted;
+  WriterLabels* known = &unadopted;
+  if (volume) {
+    const LabelSource stored{volume->containerLabels, volume->labelSource, volume->project};
+    known = &writerLabels_.try_emplace(volume->id, stored).first->second;
   }
-  for (const auto& [source, user] : newest) {
-    const labels::Labels own = policyLabelsOf(user.labels);
-    if (!found || own.empty() || own == policyLabelsOf(found->labels)) continue;
-    found->overruled = source;
-    all.insert(own.begin(), own.end());
-  }
-  // A container that only asks to move does not end the policy of one that was removed.
-  if (found && volume && current == newest.end() && policyLabelsOf(found->labels).empty() &&
-      !policyLabelsOf(volume->containerLabels).empty())
+  known->observe(recordedWritersOf(name, volume), site_.context.loop.now());
+  LabelSource found = known->result();
+  if (found.name.empty() ? !volume || volume->labelSource.empty()
+                         : !takesContainerLabels(site_, name, found.labels))
     return std::nullopt;
-  if (found) found->labels.merge(all);
-  if (volume && awaitsContributor(*volume, newest, found ? found->labels : labels::Labels()))
-    return std::nullopt;
-  if (found && !takesContainerLabels(site_, name, found->labels)) return std::nullopt;
-  if (!found && !isWanted && volume && newest.contains(volume->labelSource)) return LabelSource();
   return found;
-}
-
-// An application's containers are removed and created one by one. The labels that only some of them
-// have must not be dropped in between, or they would be missing for as long as it is down.
-bool Adoption::awaitsContributor(const Volume& volume, const std::map<std::string, User>& writers,
-                                 const labels::Labels& next) {
-  constexpr std::chrono::minutes dropAfter(10);
-  Contributors& known = contributors_[volume.id];
-  const base::Time now = site_.context.loop.now();
-  const bool lacksOne = std::ranges::any_of(
-      known.sources, [&writers](const std::string& each) { return !writers.contains(each); });
-  const bool dropsLabel = std::ranges::any_of(
-      volume.containerLabels, [&next](const auto& each) { return !next.contains(each.first); });
-  if (writers.empty() || !lacksOne || !dropsLabel) known.lackedSince.reset();
-  if (writers.empty()) return false;
-  if (lacksOne && dropsLabel) {
-    if (!known.lackedSince) known.lackedSince = now;
-    if (now < *known.lackedSince + dropAfter) return true;
-  }
-  known = {};
-  for (const auto& [source, user] : writers) {
-    if (!labels::storageLabelsOf(user.labels).empty()) known.sources.insert(source);
-  }
-  return false;
-}
-
-bool Adoption::isLeftover(const Volume& volume, const User& chosen) {
-  return leftovers_.isLeftover(volume.id, chosen, base::unixTime());
 }
 
 base::Task<> Adoption::relabel(std::string id, LabelSource source) {

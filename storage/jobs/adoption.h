@@ -8,9 +8,8 @@
 #include <optional>
 #include <string>
 
-#include "storage/jobs/leftovers.h"
 #include "storage/jobs/restore_sources.h"
-#include "storage/jobs/users.h"
+#include "storage/jobs/writer_labels.h"
 
 namespace storage {
 
@@ -24,15 +23,7 @@ class Adoption {
   // Lets go of a volume that a client is about to remove. Throws base::ApiError.
   base::Task<> release(std::string id);
 
-  struct LabelSource {
-    labels::Labels labels;
-    std::string name, project;
-    std::string overruled = {};  // another source, whose labels differ
-    bool differsFrom(const Volume& volume) const;
-  };
   base::Task<> relabel(std::string id, LabelSource source);
-  // See leftovers.h.
-  bool isLeftover(const Volume& volume, const User& chosen);
 
  private:
   base::Task<> describe(Volume& volume);
@@ -40,9 +31,8 @@ class Adoption {
   void reconcileDirectory(const Volume& volume);
   void reconcile();
   void reconcileVolume(const std::string& name, const labels::Labels& own);
+  std::vector<User> recordedWritersOf(const std::string& name, const Volume* volume) const;
   std::optional<LabelSource> containerLabelsOf(const std::string& name, const Volume* volume);
-  bool awaitsContributor(const Volume& volume, const std::map<std::string, User>& writers,
-                         const labels::Labels& next);
   base::Task<> adoptUnlessStale(std::string name);
   base::Task<> reclaim(Volume volume);
   base::Task<> noteReturnedCopy(Volume volume);
@@ -53,12 +43,7 @@ class Adoption {
   Site& site_;
   bool hasSeenLabels_ = false;
   std::map<std::string, base::Time> unusedSince_;
-  Leftovers leftovers_;
-  struct Contributors {
-    std::set<std::string> sources;          // whose labels the volume has
-    std::optional<base::Time> lackedSince;  // one of them, while others were there
-  };
-  std::map<std::string, Contributors> contributors_;  // by the volume's ID
+  std::map<std::string, WriterLabels> writerLabels_;  // by the volume's ID
   Chores chores_;
   catalog::Controller controller_;
 };

@@ -1,6 +1,7 @@
 #include "storage/jobs/directory_adoption.h"
 
 #include "base/digest.h"
+#include "base/wall_clock.h"
 #include "cluster/catalog/unprotected.h"
 #include "docker/mount_source.h"
 #include "labels/protected_label.h"
@@ -263,7 +264,8 @@ bool DirectoryAdoption::isLeftover(const Volume& directory, const Wanted& wanted
   const auto source = found.sources.find(directory.labelSource);
   if (source == found.sources.end()) return false;
   const auto chosen = std::ranges::find(source->second, wanted.container, &User::id);
-  return chosen != source->second.end() && adoption_.isLeftover(directory, *chosen);
+  return chosen != source->second.end() &&
+         leftovers_.isLeftover(directory.id, *chosen, base::unixTime());
 }
 
 void DirectoryAdoption::reconcile() {
@@ -278,6 +280,8 @@ void DirectoryAdoption::reconcile() {
   const Survey found = survey();
   std::erase_if(examined_, [&](const auto& each) { return !found.wanted.contains(each.first); });
   std::erase_if(competitors_, [this](const auto& each) { return !site_.volumes.find(each.first); });
+  leftovers_.forgetIf([this](const std::string& id) { return !site_.volumes.find(id); });
+  for (const Volume* each : existing) leftovers_.watch(each->id, base::unixTime());
   std::map<const Volume*, Wanted> selected;
   for (const auto& [path, wanted] : found.wanted) {
     if (const Volume* object = objectAt(path)) {
@@ -378,7 +382,7 @@ void DirectoryAdoption::publish(const std::string& path, const std::string& reas
     site_.context.log.warn("cannot protect a directory", {{"path", path}, {"reason", reason}});
 }
 
-base::Task<std::string> DirectoryAdoption::adopt(LocatedPath located, Adoption::LabelSource source,
+base::Task<std::string> DirectoryAdoption::adopt(LocatedPath located, LabelSource source,
                                                  labels::Labels defaults) {
   const base::KeyedLock::Guard lock = co_await site_.locks.acquire("adopt", "directories");
   for (const std::string& spelling : {located.directory.path, located.directory.realPath}) {

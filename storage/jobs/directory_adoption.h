@@ -8,6 +8,7 @@
 
 #include "storage/jobs/adoption.h"
 #include "storage/jobs/host_paths.h"
+#include "storage/jobs/leftovers.h"
 
 namespace storage {
 
@@ -25,8 +26,7 @@ class DirectoryAdoption {
 
   // Gives the directory its object, unless it has one under any spelling, and returns its ID.
   // Throws base::ApiError.
-  base::Task<std::string> adopt(LocatedPath located, Adoption::LabelSource source,
-                                labels::Labels defaults);
+  base::Task<std::string> adopt(LocatedPath located, LabelSource source, labels::Labels defaults);
   // Throws base::ApiError if a new container names a path that can have no snapshots.
   base::Task<> admit(const orchestrator::CreateOrder& order);
   // Whether a selected directory is about to get its object.
@@ -36,7 +36,7 @@ class DirectoryAdoption {
 
  private:
   struct Wanted {
-    Adoption::LabelSource source;
+    LabelSource source;
     std::string container;  // its ID
     bool isExplicit = false, isPrivileged = false, isWriter = false;
     int64_t created = 0;
@@ -77,6 +77,7 @@ class DirectoryAdoption {
     std::optional<base::Time> aloneSince;  // without the source whose labels apply
   };
   std::map<std::string, Competitors> competitors_;  // by the directory's ID
+  Leftovers leftovers_;
   std::set<std::string> published_;
   std::set<std::string> running_;  // the IDs of this node's containers with bind mounts
   Chores chores_;

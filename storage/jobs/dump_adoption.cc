@@ -56,15 +56,14 @@ void DumpAdoption::reconcile() {
     } else if (!labeled.contains(name) && dump && site_.isHome(*dump) &&
                !dump->containerLabels.empty()) {
       // Its container has come back without the label.
-      chores_.run("relabel " + name, relabel(*dump, Adoption::LabelSource(), container));
+      chores_.run("relabel " + name, relabel(*dump, LabelSource(), container));
     }
   }
 }
 
 void DumpAdoption::reconcileDump(const std::string& name, const User& source) {
-  const Adoption::LabelSource given{dumpLabelsOf(source.labels),
-                                    sourceNameOf(source.labels, source.name),
-                                    projectOf(source.labels)};
+  const LabelSource given{dumpLabelsOf(source.labels), sourceNameOf(source.labels, source.name),
+                          projectOf(source.labels)};
   const Volume* dump = site_.volumes.named(name);
   if (dump && site_.isHome(*dump)) {
     if (given.differsFrom(*dump)) chores_.run("relabel " + name, relabel(*dump, given, source.id));
@@ -98,8 +97,7 @@ base::Task<> DumpAdoption::adopt(Volume dump) {
   co_await site_.context.store.withLease("adopt/dumps", "protect " + dump.name, work);
 }
 
-base::Task<> DumpAdoption::relabel(Volume dump, Adoption::LabelSource source,
-                                   std::string container) {
+base::Task<> DumpAdoption::relabel(Volume dump, LabelSource source, std::string container) {
   co_await requireSameProtection(site_, dump, std::move(container));
   co_await adoption_.relabel(dump.id, std::move(source));
 }

@@ -18,7 +18,7 @@ class DumpAdoption {
   void reconcileDump(const std::string& name, const User& source);
   bool isFirstWithSource(const std::string& name, const Volume* dump) const;
   base::Task<> adopt(Volume dump);
-  base::Task<> relabel(Volume dump, Adoption::LabelSource source, std::string container);
+  base::Task<> relabel(Volume dump, LabelSource source, std::string container);
   base::Task<> takeOver(Volume dump, std::string container);
 
   Site& site_;

@@ -5,6 +5,11 @@
 
 namespace storage {
 
+bool LabelSource::differsFrom(const Volume& volume) const {
+  return labels != volume.containerLabels || name != volume.labelSource ||
+         (!project.empty() && project != volume.project);
+}
+
 labels::Labels labelsIn(const rapidjson::Value& volume) {
   const std::map<std::string, std::string> given = base::textMap(volume, "Labels");
   return labels::storageLabelsOf({given.begin(), given.end()});

@@ -6,8 +6,17 @@
 
 #include "base/json.h"
 #include "labels/storage_policy.h"
+#include "storage/model/volume.h"
 
 namespace storage {
+
+// The storage labels that containers give to a volume, a directory or a dump.
+struct LabelSource {
+  labels::Labels labels;
+  std::string name, project;
+  std::string overruled = {};  // another source, whose labels differ
+  bool differsFrom(const Volume& volume) const;
+};
 
 // Returns the storage labels among the member "Labels".
 labels::Labels labelsIn(const rapidjson::Value& volume);
