@@ -41,6 +41,7 @@ void WriterLabels::observe(const std::vector<User>& writers, base::Time now) {
   const Current current = currentOf(writers);
   if (stored_) {
     resume(*stored_, current);
+    lastDown_ = now;
   } else {
     for (const auto& [source, user] : oldestFirst(current)) {
       if (runsAsService(*user) || !seen_.contains(user->id))
@@ -72,7 +73,11 @@ void WriterLabels::resume(const LabelSource& stored, const Current& current) {
     contribute(source, std::move(own), projectOf(user->labels));
   }
   const auto first = current.find(stored.name);
-  if (first == current.end()) return contribute(stored.name, stored.labels, stored.project);
+  returningProject_ = stored.project;
+  if (first == current.end()) {
+    if (!unexplained.empty()) contributions_[earlierWriters] = {unexplained, stored.project};
+    return contribute(stored.name, stored.labels, stored.project);
+  }
   const labels::Labels& given = first->second->labels;
   if (!runsAsService(*first->second)) {
     labels::Labels own;
@@ -90,11 +95,14 @@ void WriterLabels::resume(const LabelSource& stored, const Current& current) {
 void WriterLabels::contribute(const std::string& source, labels::Labels given,
                               std::string project) {
   if (given.empty()) {
-    contributions_.erase(source);
+    if (contributions_.erase(source) > 0 && contributions_.size() == 1)
+      contributions_.erase(earlierWriters);
     return;
   }
+  const bool returns = !stored_ && !project.empty() && project == returningProject_ &&
+                       !contributions_.contains(source);
   Contribution& known = contributions_[source];
-  if (known.labels != given) known.revision = ++revision_;
+  if (known.labels != given) known.revision = returns ? -1 : ++revision_;
   known.labels = std::move(given);
   known.project = std::move(project);
 }
@@ -105,6 +113,8 @@ void WriterLabels::expire(const Current& current, base::Time now) {
   const bool hasSuccessor = std::ranges::any_of(current, [](const auto& each) {
     return runsAsService(*each.second) && !policyLabelsOf(each.second->labels).empty();
   });
+  if (!hasSuccessor) lastDown_ = now;
+  if (now >= lastDown_ + expireAfter) returningProject_.clear();
   for (auto& [source, each] : contributions_) {
     if (current.contains(source) || !hasSuccessor) {
       each.absentSince.reset();

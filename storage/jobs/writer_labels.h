@@ -48,6 +48,9 @@ class WriterLabels {
   std::map<std::string, Contribution> contributions_;  // by source
   std::set<std::string> seen_;                         // the IDs of the writers
   int64_t revision_ = 0;
+  // Its sources that appear soon after the first observation were probably there before.
+  std::string returningProject_;
+  base::Time lastDown_;  // when no labeled writer ran
 };
 
 }  // namespace storage

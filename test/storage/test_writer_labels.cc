@@ -132,6 +132,22 @@ Test(storage_writer_labels, the_writer_that_is_removed_last_does_not_decide) {
   cr_expect(volume.policy() == expected);
 }
 
+Test(storage_writer_labels, a_project_that_was_down_over_a_restart_returns_with_its_policy) {
+  WrittenVolume volume;
+  const std::string db = volume.run("db", {{keepKey, "last=2"}, {targetKey, "far"}});
+  volume.remove(volume.run("app", {{keepKey, "last=100"}}));
+  volume.remove(db);
+  volume.restartDroverd();
+  volume.pass(std::chrono::hours(24));
+  volume.run("app", {{keepKey, "last=100"}});
+  cr_expect(volume.policy().contains(targetKey));
+  volume.run("db", {{keepKey, "last=2"}, {targetKey, "far"}});
+  volume.pass(std::chrono::hours(24));
+  cr_expect(volume.policy().at(keepKey) == "last=100");
+  volume.run("new", {{keepKey, "last=7"}});
+  cr_expect(volume.policy().at(keepKey) == "last=7");
+}
+
 Test(storage_writer_labels, a_removed_writers_labels_expire_beside_a_labeled_one_that_runs) {
   for (const bool restarts : {false, true}) {
     WrittenVolume volume;
@@ -197,6 +213,7 @@ Test(storage_writer_labels, a_restart_of_droverd_drops_no_label_in_random_sequen
     for (int step = 0; step < 20; step++) {
       project.file[project.services.front()] = project.randomLabels();
       project.up();
+      project.volume.pass(WriterLabels::expireAfter);
       cr_assert(project.followsFile(), "seed %u, step %d", seed, step);
       if (project.random() % 2 == 0) project.takeDown(project.random() % 2 == 0);
       project.volume.restartDroverd();
