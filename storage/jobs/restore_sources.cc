@@ -102,10 +102,15 @@ base::Task<std::vector<RestoreSource>> withItsGroup(Site& site, RestoreSource so
   std::erase_if(members, [&](const Volume& each) { return each.id == source.volume.id; });
   for (const std::string& backupId : snapshot.with) {
     const Volume* member = withBackupId(site, backupId);
-    if (!member || (member->removed != 0) != (source.volume.removed != 0) ||
-        std::ranges::count(members, member->id, &Volume::id) > 0)
+    if (!member || std::ranges::count(members, member->id, &Volume::id) > 0 ||
+        (member->removed && !source.volume.removed))
       continue;
-    if (member->policy.isAlone || source.volume.policy.isAlone) {
+    if (source.volume.removed && !member->removed) {
+      warnings.push_back("volume " + member->name + " is in snapshot " + snapshot.id +
+                         " too, and keeps its current data; to roll it back, run \"docker drover "
+                         "volume restore --only " +
+                         member->name + "@" + snapshot.id + "\"");
+    } else if (member->policy.isAlone || source.volume.policy.isAlone) {
       warnings.push_back("volume " + member->name + " is in snapshot " + snapshot.id +
                          ", but no longer in the group, so it keeps its current data");
     } else if ((member->isDirectory() || source.volume.isDirectory()) && !member->removed) {

@@ -785,6 +785,16 @@ def test_a_cluster_restore_brings_back_a_directory_that_has_left_its_group(site,
     assert (folder / "file").read_text() == "kept"
 
 
+def test_the_restore_of_a_removed_volume_names_the_directory_that_keeps_its_data(site, folder):
+    app, pages = Bound(site, folder, SELECTS, "-vpages:/db"), Volume(site, "pages")
+    app.awaits(lambda status: "pages" in status["Group"], "the group")
+    app.snapshot()
+    site.docker("rm", "--force", app.container)
+    site.docker("volume", "rm", pages.name)
+    warnings = plugin.run(site.via, "volume", "restore", pages.name, "--to", pages.name, timeout=120)[1]
+    assert f"restore --only {app.name}@" in warnings
+
+
 def test_a_cluster_restore_takes_over_a_group_without_a_common_backup(site, lab, folder, tmp_path):
     target = Directory(lab, tmp_path)
     key = site.drover("backup", "target", "add", "offsite", target.url)
