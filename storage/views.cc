@@ -155,7 +155,9 @@ api::VolumeStatus shownVolume(const Site& site, const Volume& volume) {
   shown.name = volume.name;
   shown.id = volume.id;
   shown.kind = kindOf(volume);
-  if (!volume.removed && !volume.policy.snapshots.isOn() && !volume.policy.backups.isOn())
+  // A dump without labels has no command to run.
+  if (!volume.removed && !volume.policy.snapshots.isOn() && !volume.policy.backups.isOn() &&
+      !(volume.isDump() && volume.containerLabels.empty()))
     shown.protect = protectCommand(volume.name);
   shown.home = site.peers.nameOf(volume.home);
   shown.epoch = volume.epoch;
