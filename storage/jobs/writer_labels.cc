@@ -41,7 +41,6 @@ void WriterLabels::observe(const std::vector<User>& writers, base::Time now) {
   const Current current = currentOf(writers);
   if (stored_) {
     resume(*stored_, current);
-    lastDown_ = now;
   } else {
     for (const auto& [source, user] : oldestFirst(current)) {
       if (runsAsService(*user) || !seen_.contains(user->id))
@@ -113,17 +112,19 @@ void WriterLabels::expire(const Current& current, base::Time now) {
   const bool hasSuccessor = std::ranges::any_of(current, [](const auto& each) {
     return runsAsService(*each.second) && !policyLabelsOf(each.second->labels).empty();
   });
-  if (!hasSuccessor) lastDown_ = now;
-  if (now >= lastDown_ + expireAfter) returningProject_.clear();
+  const base::Time::duration ran = runsSince_ ? now - *runsSince_ : base::Time::duration();
+  runsSince_ = hasSuccessor ? std::optional(now) : std::nullopt;
+  ranFor_ += ran;
+  if (ranFor_ >= expireAfter) returningProject_.clear();
   for (auto& [source, each] : contributions_) {
-    if (current.contains(source) || !hasSuccessor) {
+    if (current.contains(source)) {
       each.absentSince.reset();
     } else if (!each.absentSince) {
-      each.absentSince = now;
+      each.absentSince = ranFor_;
     }
   }
-  std::erase_if(contributions_, [now](const auto& each) {
-    return each.second.absentSince && now >= *each.second.absentSince + expireAfter;
+  std::erase_if(contributions_, [this](const auto& each) {
+    return each.second.absentSince && ranFor_ >= *each.second.absentSince + expireAfter;
   });
   while (contributions_.size() > current.size() + mostRemovedSources) {
     contributions_.erase(std::ranges::min_element(contributions_, {}, [&current](const auto& each) {

@@ -35,8 +35,8 @@ class WriterLabels {
   struct Contribution {
     labels::Labels labels;
     std::string project;
-    int64_t revision = 0;  // higher if its labels changed later
-    std::optional<base::Time> absentSince = {};
+    int64_t revision = 0;                                  // higher if its labels changed later
+    std::optional<base::Time::duration> absentSince = {};  // a value of `ranFor_`
   };
   using Current = std::map<std::string, const User*>;  // by source
 
@@ -50,7 +50,8 @@ class WriterLabels {
   int64_t revision_ = 0;
   // Its sources that appear soon after the first observation were probably there before.
   std::string returningProject_;
-  base::Time lastDown_;  // when no labeled writer ran
+  base::Time::duration ranFor_{0};       // for how long labeled writers have run
+  std::optional<base::Time> runsSince_;  // the last observation, if one ran then
 };
 
 }  // namespace storage

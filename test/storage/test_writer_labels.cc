@@ -152,10 +152,13 @@ Test(storage_writer_labels, a_removed_writers_labels_expire_beside_a_labeled_one
   for (const bool restarts : {false, true}) {
     WrittenVolume volume;
     const std::string old = volume.run("old", {{keepKey, "last=1"}, {targetKey, "far"}});
-    volume.run("new", {{keepKey, "last=2"}});
+    const std::string successor = volume.run("new", {{keepKey, "last=2"}});
     volume.remove(old);
     if (restarts) volume.restartDroverd();
     volume.pass(std::chrono::minutes(9));
+    volume.set(successor, "exited");
+    volume.pass(std::chrono::hours(1));
+    volume.set(successor, "running");
     cr_expect(volume.policy().contains(targetKey));
     volume.pass(std::chrono::minutes(1));
     cr_expect(volume.policy() == (labels::Labels{{keepKey, "last=2"}}));
