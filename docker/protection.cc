@@ -2,25 +2,29 @@
 
 #include <utility>
 
+#include "docker/requested_labels.h"
+
 namespace docker {
 namespace {
 
 // Inside a JSON string the quotes of the pattern would be escaped, so it matches only a member.
 std::string withoutLabel(std::string json, const char* key) {
   const std::string start = std::string("\"") + key + "\":\"";
-  for (size_t at = json.find(start, 1); at != json.npos; at = json.find(start, at)) {
+  std::string kept;
+  size_t copied = 0;
+  for (size_t at = json.find(start, 1); at != json.npos; at = json.find(start, at + 1)) {
     const size_t quote = json.find_first_of("\"\\", at + start.size());
     const char before = json[at - 1];
-    if (quote == json.npos || json[quote] != '"' || (before != '{' && before != ',')) {
-      at++;
-    } else if (before == ',') {
-      at--;
-      json.erase(at, quote + 1 - at);
-    } else {
-      json.erase(at, quote + 1 - at + (json[quote + 1] == ','));
-    }
+    if (quote == json.npos || json[quote] != '"' || (before != '{' && before != ',') || at < copied)
+      continue;
+    kept.append(json, copied, at - copied);
+    const bool follows = kept.ends_with(',');
+    if (follows) kept.pop_back();
+    copied = quote + 1 + (!follows && json[quote + 1] == ',' ? 1 : 0);
   }
-  return json;
+  if (copied == 0) return json;
+  kept.append(json, copied);
+  return kept;
 }
 
 }  // namespace
@@ -43,7 +47,7 @@ Protection markedProtection(std::string_view mark, std::string_view clusterId) {
 }
 
 std::string withoutProtectionMarks(std::string json) {
-  for (const char* key : {protectionMarkLabel, authorLabel, protectedTaskLabel})
+  for (const char* key : {protectionMarkLabel, authorLabel, protectedTaskLabel, requestMarkLabel})
     json = withoutLabel(std::move(json), key);
   return json;
 }

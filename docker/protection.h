@@ -34,7 +34,7 @@ Protection requestedProtection(const std::function<bool(const char* label)>& isS
 std::string protectionMark(Protection protection, std::string_view clusterId);
 Protection markedProtection(std::string_view mark, std::string_view clusterId);
 
-// Returns the JSON without the three drover.* labels above.
+// Returns the JSON without the three drover.* labels above, and that of requested_labels.h.
 std::string withoutProtectionMarks(std::string json);
 
 // Returns the error for a request to `action` (such as "remove") a protected object.

@@ -8,6 +8,7 @@
 #include "docker/joined_ports.h"
 #include "docker/kept_names.h"
 #include "docker/merge_json.h"
+#include "docker/requested_labels.h"
 #include "docker/short_id.h"
 #include "docker/socket_mounts.h"
 
@@ -72,7 +73,7 @@ std::string endpoints(std::string_view id, std::string_view settings) {
 std::optional<std::string> specOf(std::string_view id, std::string_view inspection) {
   std::optional<docker::JsonObject> container = docker::JsonObject::parse(inspection);
   if (!container || docker::insideQuotes(container->find("Id")) != id) return std::nullopt;
-  std::string asked = docker::withAskedImage(container->find("Config"));
+  std::string asked = docker::withSpecMark(docker::withAskedImage(container->find("Config")));
   std::optional<docker::JsonObject> config = docker::JsonObject::parse(asked);
   std::optional<docker::JsonObject> settings =
       docker::JsonObject::parse(container->find("NetworkSettings"));

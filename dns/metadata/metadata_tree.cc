@@ -8,6 +8,7 @@
 
 #include "base/json.h"
 #include "base/json_scanner.h"
+#include "docker/requested_labels.h"
 #include "docker/short_id.h"
 #include "labels/drover_labels.h"
 #include "labels/identity.h"
@@ -174,7 +175,9 @@ class Tree {
 
   void labels(const catalog::LabelList& all) {
     json_.object("labels");
-    for (const auto& [key, value] : all) json_.member(key, value);
+    for (const auto& [key, value] : all) {
+      if (key != docker::requestMarkLabel) json_.member(key, value);
+    }
     json_.endObject();
   }
 

@@ -11,6 +11,7 @@
 #include "docker/asked_image.h"
 #include "docker/joined_ports.h"
 #include "docker/query.h"
+#include "docker/requested_labels.h"
 #include "docker/version.h"
 #include "labels/protection_labels.h"
 #include "labels/rancher_balancer.h"
@@ -158,6 +159,7 @@ EngineRequest forEngine(docker::CreateRequest request, const EngineEdits& edits)
   if (edits.joinsPorts) request.joinPorts();
   if (!edits.hostname.empty()) request.setHostname(edits.hostname);
   if (edits.checkedByNodes) request.dropHealthcheck();
+  docker::markRequestedLabels(request);
   std::string body = request.body();
   return {std::move(request), std::move(body)};
 }
