@@ -37,6 +37,7 @@ struct ObjectKind {
 };
 constexpr ObjectKind tableKind{NFT_MSG_GETTABLE, NFTA_TABLE_NAME, NFTA_TABLE_NAME};
 constexpr ObjectKind chainKind{NFT_MSG_GETCHAIN, NFTA_CHAIN_TABLE, NFTA_CHAIN_NAME};
+constexpr ObjectKind setKind{NFT_MSG_GETSET, NFTA_SET_TABLE, NFTA_SET_NAME};
 
 ObjectNames dump(const ObjectKind& kind) {
   libnl::Socket socket = libnl::connected(NETLINK_NETFILTER);
@@ -72,7 +73,7 @@ ObjectNames present(const ObjectKind& kind) {
 
 std::string changesTo(const std::vector<RuleTable>& wanted, const RuleTables& done) {
   std::string changes;
-  std::optional<ObjectNames> chains;
+  std::optional<ObjectNames> chains, sets;
   for (const RuleTable& each : wanted) {
     const auto before = done.find(each.name);
     if (before != done.end() && before->second.rules == each.rules) {
@@ -80,7 +81,10 @@ std::string changesTo(const std::vector<RuleTable>& wanted, const RuleTables& do
       continue;
     }
     if (!chains) chains = present(chainKind);
-    changes += rewriteOf(each, (*chains)[each.name]);
+    // Only a table with parts has sets that come and go.
+    if (!sets && !each.parts.empty()) sets = present(setKind);
+    changes +=
+        rewriteOf(each, (*chains)[each.name], sets ? (*sets)[each.name] : std::set<std::string>());
   }
   return changes;
 }

@@ -18,6 +18,10 @@ struct RuleTable {
   std::string name;   // with its family: "inet drover"
   std::string rules;  // its chains and sets; without any there is no table
   std::map<std::string, std::set<std::string>> elements;  // by set
+  // Further chains and sets, by "chain NAME" or "set NAME". Each is named after its content, so
+  // that it is only ever added or deleted.
+  std::map<std::string, std::string> parts = {};
+  std::string dynamicSets = {};  // the declarations of the sets that packets fill
   bool operator==(const RuleTable&) const = default;
 };
 
@@ -29,9 +33,10 @@ std::string declared(const std::string& set, const std::string& type);
 // Deletes the table and creates it. A packet that passes meanwhile may miss the rules of both.
 std::string replacementBy(const RuleTable& table);
 // Replaces all rules and elements, but keeps the chains that `table` still has, so that each packet
-// meets either the old rules or the new ones. `presentChains` are the chains that the kernel has.
-std::string rewriteOf(const RuleTable& table, const std::set<std::string>& presentChains);
-// Adds and deletes the elements that differ from `before`; empty if there are none.
+// meets either the old rules or the new ones. The kernel has `presentChains` and `presentSets`.
+std::string rewriteOf(const RuleTable& table, const std::set<std::string>& presentChains,
+                      const std::set<std::string>& presentSets = {});
+// Adds and deletes the elements and parts that differ from `before`; empty if there are none.
 std::string elementChanges(const RuleTable& table, const RuleTable& before);
 
 }  // namespace overlay
