@@ -237,9 +237,11 @@ drover_room(dns USES overlay WITH PkgConfig::LDNS PkgConfig::CARES WITHOUT metad
 # c-ares 1.28 deprecates ares_send, but Debian 12's version 1.18 does not have its successor.
 set_property(TARGET PkgConfig::CARES APPEND PROPERTY INTERFACE_COMPILE_DEFINITIONS CARES_NO_DEPRECATED)
 drover_room(dns/metadata USES dns)
-drover_room(ingress USES overlay WITH OpenSSL::SSL PkgConfig::NETLINK PkgConfig::RE2 WITHOUT health
+drover_room(ingress USES overlay WITH OpenSSL::SSL PkgConfig::NETLINK PkgConfig::RE2
+            WITHOUT health policy
             LAYERS "ports tls" routing haproxy .)
 drover_room(ingress/health USES ingress)
+drover_room(ingress/policy USES ingress WITH PkgConfig::NETLINK)
 drover_room(workloads/volumes USES scheduler)
 drover_room(workloads/orchestrator USES volumes ingress
             LAYERS "model names images" create "global move" failover .)

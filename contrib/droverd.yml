@@ -203,6 +203,12 @@
 # such as ufw or firewalld. Takes on or off. Default: on.
 #firewall_exceptions: on
 
+# Subnets of the clients that may use published ports; without any, everyone may. The label
+# io.drover.publish.allow overrides it, and it does not cover the load balancer's entrypoints. Must
+# be the same on every node. Takes a list, each item a subnet, such as 10.0.0.0/8. Default: .
+#publish_allow:
+#  - ""
+
 # IP addresses of the upstream DNS servers for names outside the cluster, in order of preference.
 # Takes a list, each item an address with or without a port. Default: the servers in the host's
 # /etc/resolv.conf. Alias: name_servers.

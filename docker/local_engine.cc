@@ -36,7 +36,9 @@ base::Task<> LocalEngine::passGate(std::string_view target, Effect effect,
   if (path.ends_with("/exec")) request = Request::createExec;
   if (path.ends_with("/start") || path.ends_with("/restart"))
     request = changes ? Request::start : Request::startExec;
-  if (request && !isInternalName(object)) co_await gate_->admit(std::move(object), *request);
+  if (!request || isInternalName(object)) co_return;
+  if (gate_ && gate_->isActive()) co_await gate_->admit(object, *request);
+  if (beforeStart_ && request == Request::start) co_await beforeStart_(std::move(object));
 }
 
 base::Task<base::HttpReply> LocalEngine::change(base::HttpCall call, Effect effect,

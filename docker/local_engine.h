@@ -44,6 +44,10 @@ class LocalEngine {
   using BeforeRemoval = std::function<base::Task<>(std::string object)>;
   void beforeRemovals(BeforeRemoval work) { beforeRemoval_ = std::move(work); }
 
+  // Awaited before our engine is told to start a container. It refuses with base::ApiError.
+  using BeforeStart = std::function<base::Task<>(std::string object)>;
+  void beforeStarts(BeforeStart work) { beforeStart_ = std::move(work); }
+
   // `gate` must outlive every request.
   void setGate(ContainerGate& gate) { gate_ = &gate; }
 
@@ -73,7 +77,7 @@ class LocalEngine {
   // Nothing for what stops no container.
   base::Task<std::shared_ptr<void>> withdraw(Effect effect, std::string object,
                                              bool isRemoval) const;
-  bool hasGate() const { return gate_ && gate_->isActive(); }
+  bool hasGate() const { return beforeStart_ || (gate_ && gate_->isActive()); }
   base::Task<> passGate(std::string_view target, Effect effect, std::string object) const;
 
   ContainerGate* gate_ = nullptr;
@@ -82,6 +86,7 @@ class LocalEngine {
   ContainerListCache& lists_;
   Withdraw withdraw_;
   BeforeRemoval beforeRemoval_;
+  BeforeStart beforeStart_;
 };
 
 }  // namespace docker

@@ -5,6 +5,7 @@
 #include "labels/external_dns.h"
 #include "labels/health_labels.h"
 #include "labels/metrics_endpoint.h"
+#include "labels/network_policy.h"
 #include "labels/node_labels.h"
 #include "labels/object_keys.h"
 #include "labels/rancher_labels.h"
@@ -38,6 +39,7 @@ constexpr std::string_view retentionForms =
     "comma-separated `PERIOD=COUNT` with `last`, `hourly`, `daily`, `weekly`, `monthly`, `yearly`";
 constexpr std::string_view hookForms = "shell command, or JSON list of strings";
 
+constexpr std::string_view policyEntries = "comma-separated peers with optional ports, `none`";
 constexpr std::string_view hookAction = "`none`, or a hook's name";
 
 // Of those who read all labels of their kind together, or as they are.
@@ -88,6 +90,21 @@ constexpr Key keyTable[] = {
      "address reaches the same container through the same node until containers are added or "
      "removed.",
      drover::readPublishBalance},
+    {drover, containerLabel, publishAllowLabel, Target::none,
+     "comma-separated addresses and subnets, `all`, `none`",
+     "The clients that may use the container's published ports, through any node. Default: the "
+     "setting `publish_allow`.",
+     readPublishAllow},
+    {drover, containerLabel, policyFromLabel, Target::neighbor, policyEntries,
+     "The containers that may connect to this one, such as `service=api 5432`; see [network "
+     "policy](../guides/network-policy.md). It replaces the default of its networks.",
+     readPolicyFrom},
+    {drover, containerLabel, policyToLabel, Target::neighbor, policyEntries,
+     "Where the container may connect, such as `service=db 5432, internet 443`.", readPolicyTo},
+    {drover, containerLabel, policyModeLabel, Target::none, "`enforce`, `audit`",
+     "With `audit`, the container's connections are recorded, and its `io.drover.policy.*` rules "
+     "drop nothing.",
+     readPolicyMode},
     {drover, containerLabel, "io.drover.lb.", Target::route, "`NAME.OPTION`",
      "Labels with the prefix `io.drover.lb.` make every node route HTTP requests to the container, "
      "such as `io.drover.lb.shop.host=shop.example.com`; see [load "

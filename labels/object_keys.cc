@@ -33,6 +33,14 @@ constexpr ObjectKey objectKeyTable[] = {
      "With `true`, an update may change the content, and the services that use it are updated."},
     {"io.drover.network.scope", Target::none, "network",
      "With `local`, the network stays on one host."},
+    {"io.drover.policy", Target::neighbor, "network",
+     "Who may connect to its containers that have no `io.drover.policy.from`: `all` (the default), "
+     "`project`, `service`, `label.KEY` or `none`."},
+    {"io.drover.policy.except", Target::neighbor, "network",
+     "Further peers that may connect despite `io.drover.policy`, such as your own proxy."},
+    {"io.drover.policy.mode", Target::none, "network",
+     "With `audit`, the connections of its containers are recorded, and its default drops "
+     "nothing."},
     {"io.drover.snapshot.*", Target::group, "volume",
      "As on a container, except `pre`, `post` and `hook-timeout`. A container's label overrides "
      "the volume's."},

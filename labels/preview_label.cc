@@ -33,6 +33,7 @@ constexpr auto keysOfPreviews = std::to_array<std::string_view>({"com.docker.swa
                                                                  "io.drover.metadata",
                                                                  "io.drover.names",
                                                                  "io.drover.node",
+                                                                 "io.drover.policy",
                                                                  "io.drover.rebalance",
                                                                  "io.drover.reserve",
                                                                  "io.drover.spread-by",

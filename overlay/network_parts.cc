@@ -202,6 +202,11 @@ bool NetworkParts::concern(const docker::CreateRequest& request) const {
                      [this](const std::string& each) { return parts_.directory.find(each); });
 }
 
+std::string NetworkParts::whyPolicyCannotApply(const docker::CreateRequest& request) const {
+  return overlay::whyPolicyCannotApply(
+      request, [this](const std::string& network) { return !network.empty() && find(network); });
+}
+
 bool NetworkParts::sharesAddress(const docker::CreateRequest& request,
                                  const catalog::ContainerFacts& other) const {
   for (const auto& [name, endpoint] : request.endpoints()) {
@@ -332,7 +337,7 @@ base::Task<base::Status> NetworkParts::join(std::string id, std::string containe
   std::optional<docker::JsonObject> endpoints = docker::JsonObject::parse(joined.networks);
   const bool replaces = network && network->scope == "swarm" && !joined.isRunning && endpoints &&
                         !endpoints->find(network->name).empty();
-  const std::string name = replaces ? network->name : "";
+  const std::string name = network ? network->name : "";
   AddressHints hints{.replaced = replaces ? joined.id : ""};
   // Before API 1.44, Compose connects a container to its networks after the create.
   if (!joined.isRunning && !joined.startsFirst)
@@ -342,6 +347,13 @@ base::Task<base::Status> NetworkParts::join(std::string id, std::string containe
   if (!refusal.ok()) co_return refusal;
   parts_.dataPath.changed();
   co_await parts_.dataPath.settled();
+  if (beforeJoin_ && joined.isRunning) {
+    const AskedAddresses asked = askedAddresses(endpoint);
+    catalog::Endpoint added{name, asked.v4 ? asked.v4->text() : "",
+                            asked.v6 ? asked.v6->text() : "", ""};
+    refusal = co_await base::statusOf(beforeJoin_(joined.id, std::move(added)));
+    if (!refusal.ok()) co_return refusal;
+  }
   std::optional<std::string> named = docker::withNameServersOf(endpoint, joined.networks);
   auto left = left_.find(joined.id);
   if (left != left_.end()) {

@@ -19,6 +19,7 @@
 #include "overlay/datapath/data_path.h"
 #include "overlay/host_networks.h"
 #include "overlay/model/network_directory.h"
+#include "overlay/model/policy_admission.h"
 #include "overlay/network_addresses.h"
 
 namespace overlay {
@@ -70,6 +71,15 @@ class NetworkParts {
   // As prepare() does, for a container that joins one; `endpoint` is the EndpointConfig of the
   // request, JSON, and is changed.
   base::Task<base::Status> join(std::string id, std::string container, std::string& endpoint);
+  // Awaited at the end of join(), with the container's ID and its addresses. It can refuse.
+  using BeforeJoin = std::function<base::Task<>(std::string container, catalog::Endpoint endpoint)>;
+  void beforeJoins(BeforeJoin work) { beforeJoin_ = std::move(work); }
+  // Returns why the labels of network policy cannot be enforced on this node, or an empty string.
+  std::string whyPolicyCannotApply(const docker::CreateRequest& request) const;
+  // Returns the message that rejects `label` if the cluster cannot enforce any.
+  std::string whyNoPolicy(const std::string& label) const {
+    return label.empty() ? "" : policyRefusal(label, parts_.dataPath.whyNoPolicy());
+  }
   // Before a container leaves one: what is kept with its endpoint is remembered for the next.
   base::Task<> leave(std::string container);
   // Our engine's part goes. The refusal is our engine's, such as when a container is on it.
@@ -105,6 +115,7 @@ class NetworkParts {
 
   Parts parts_;
   std::map<std::string, std::string> left_;  // by container, the networks that it was on
+  BeforeJoin beforeJoin_;
   std::set<std::string> making_;
   base::Event made_;
   std::map<std::string, base::Time> unused_;  // by network, since when; max(): its part is removed

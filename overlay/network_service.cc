@@ -63,6 +63,10 @@ base::Task<base::Status> NetworkService::joinDefault(docker::CreateRequest& requ
 
 base::Task<NetworkService::Created> NetworkService::create(Network network) {
   Created created;
+  if (std::string why = whyPolicyIsRefused(network); !why.empty()) {
+    created.refusal = {400, std::move(why)};
+    co_return created;
+  }
   std::string key = cluster::leaseOf("network-name/" + network.name);
   std::string holder = std::string(parts_.nodes.self().text()) + "/" + drawnId();
   cluster::ClaimResult claim;
@@ -83,6 +87,12 @@ base::Task<NetworkService::Created> NetworkService::create(Network network) {
   }
   parts_.claims.release(key, holder);
   co_return created;
+}
+
+std::string NetworkService::whyPolicyIsRefused(const Network& network) const {
+  const auto problem =
+      labels::networkDefaultOf({network.labels.begin(), network.labels.end()}).problem;
+  return problem ? problem->message() : parts_.here.whyNoPolicy(policyLabelIn(network.labels));
 }
 
 bool NetworkService::isUsed(const std::string& name) const {

@@ -53,6 +53,8 @@ class NetworkService {
                                        std::optional<bool> isWanted);
   // As askedNetwork() gives it.
   base::Task<Created> create(Network network);
+  // Returns why create() rejects its labels of network policy, or an empty string.
+  std::string whyPolicyIsRefused(const Network& network) const;
   // The refusal is an engine's on which a container uses it.
   base::Task<base::Status> remove(std::string id);
   // Removes it without asking the engines whether containers use it.

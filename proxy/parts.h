@@ -13,6 +13,7 @@
 #include "cluster/catalog/rejoined_hosts.h"
 #include "dns/metadata/module.h"
 #include "dns/module.h"
+#include "ingress/policy/module.h"
 #include "operations/alerts/module.h"
 #include "operations/cleanup/module.h"
 #include "operations/cron/module.h"
@@ -42,6 +43,7 @@ struct Parts : Foundation {
     auth::Listeners listeners;
     overlay::Kernel kernel = overlay::hostKernel();
     ingress::ModuleOptions ingress;
+    policy::Kernel policyKernel = policy::hostKernel();
     storage::HostPrograms storagePrograms;
     uint16_t namePort = overlay::nameServerPort.served;
     uint16_t metadataPort = overlay::metadataPort.served;
@@ -86,13 +88,19 @@ struct Parts : Foundation {
       all.push_back(diagnosis::warning(
           "builds", each,
           "choose a node with \"docker node update --label-add io.drover.builder=true NODE\""));
+    for (const std::string& each : policy.exposedDatabases())
+      all.push_back(diagnosis::warning(
+          "databases", each,
+          "list its clients in the label io.drover.publish.allow, or stop publishing the port"));
     return all;
   }
 
-  // What only this node knows: the sizes of its logs, and as the leader, the image checks that
-  // fail.
+  // What only this node knows: its network policy, the sizes of its logs, and as the leader, the
+  // image checks that fail.
   diagnosis::Findings nodeFindings() const {
     diagnosis::Findings all;
+    for (const std::string& each : policy.enforcer.warnings())
+      all.push_back(diagnosis::failure("policy", each, "correct that cause"));
     for (const auto& warnings : {services.imageWatch.warnings(), rollouts.updates.warnings()}) {
       for (const std::string& each : warnings)
         all.push_back(diagnosis::warning(
@@ -123,6 +131,7 @@ struct Parts : Foundation {
   ingress::Module ingress{context, overlay, options.settings, options.agent.stateDir,
                           options.ingress};
   health::Module health{context, overlay, ingress};
+  policy::Module policy{context, overlay, ingress, options.policyKernel, options.agent.stateDir};
   orchestrator::Module orchestrator{
       context, scheduler,        volumes,          overlay,
       ingress, options.settings, options.settings, options.agent.stateDir};

@@ -275,6 +275,16 @@ inline ingress::PortKernel quietPortKernel() {
           [] { return ingress::PortsDone(); }, [] { return ingress::HostListeners(); }};
 }
 
+inline policy::Kernel quietPolicyKernel() {
+  return {[] { return std::set<std::string>(); },
+          [](const auto&, auto&) {},
+          [](const std::string&) {},
+          [](const auto&, auto&) {},
+          [](const auto&, const auto&) {},
+          [] { return ingress::HostPorts(); },
+          [] { return policy::Counters(); }};
+}
+
 inline ingress::HaproxyControl quietHaproxy() {
   return [](ingress::HaproxyOrder, ingress::HaproxyDone done) {
     done.isRunning = false;
@@ -310,6 +320,7 @@ class Droverd : catalog::Daemon, public proxy::Parts {
     options.listeners = proxy::listenersOf(config);
     options.kernel = quietKernel();
     options.ingress.kernel = quietPortKernel();
+    options.policyKernel = quietPolicyKernel();
     options.ingress.haproxy = quietHaproxy();
     options.ingress.probe = [](const auto&) { return ingress::ProbeResults(); };
     options.namePort = options.metadataPort = 0;  // whichever is free

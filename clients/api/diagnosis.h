@@ -49,7 +49,7 @@ struct Explanation {
   Texts logs;
   void fields(Fields& f) {
     f("Kind", kind)
-        .oneOf("container service url")("Name", name)("Status", status)
+        .oneOf("container service url connection")("Name", name)("Status", status)
         .oneOf(severities);
     f("Steps", steps)("Nodes", nodes)("Logs", logs);
   }

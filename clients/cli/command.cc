@@ -12,7 +12,7 @@ const Commands& allCommands() {
           placementCommands, routingCommands,   cloneCommands, webhookCommands, volumeCommands,
           backupCommands,    jobCommands,       topCommands,   alertCommands,   poolCommands,
           zoneCommands,      uiCommands,        stackCommands, buildCommands,   previewCommands,
-          cleanupCommands,   catalogCommands,   cronCommands})
+          cleanupCommands,   catalogCommands,   cronCommands,  policyCommands})
       std::ranges::move(provide(), std::back_inserter(commands));
     std::ranges::sort(commands, {}, &Command::path);
     return commands;
@@ -43,6 +43,7 @@ const std::vector<Group>& allGroups() {
       {"node", "Install, add, remove and upgrade nodes"},
       {"node token", "Manage limited join tokens"},
       {"notify", "Manage and test notification targets"},
+      {"policy", "Inspect network policy"},
       {"pool", "Manage node pools, which add and remove hosts"},
       {"provider", "Manage sign-in providers"},
       {"registry", "Manage the registry credentials of an environment"},

@@ -70,6 +70,7 @@ Commands volumeCommands();
 Commands backupCommands();
 Commands jobCommands();
 Commands cronCommands();
+Commands policyCommands();
 Commands topCommands();
 Commands alertCommands();
 Commands auditCommands();

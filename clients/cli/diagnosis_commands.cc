@@ -51,8 +51,11 @@ int doctor(Context& context) {
 }
 
 int why(Context& context) {
-  const auto explanation =
-      context.client.get<api::Explanation>("/drover/why?target=" + escaped(context.operands[0]));
+  const std::string subject = escaped(context.operands[0]);
+  const auto explanation = context.client.get<api::Explanation>(
+      context.has("to")
+          ? "/drover/policy/why?from=" + subject + "&to=" + escaped(context.value("to"))
+          : "/drover/why?target=" + subject);
   if (!printedAsJson(context, explanation.sent))
     context.out << whyText(explanation, context.usesColor);
   return exitStatusOf(explanation.status);
@@ -114,7 +117,9 @@ Commands diagnosisCommands() {
           {"why",
            "CONTAINER|SERVICE|URL",
            "Explain why something runs where it does, or which step fails",
-           {formatOption},
+           {formatOption,
+            {"--to", "NAME:PORT",
+             "Explain whether network policy lets it, or an address, connect there"}},
            why},
           {"network status", "", "Show how this node reaches the other nodes", listOptions(),
            networkStatus},

@@ -33,7 +33,7 @@ install(FILES README.md DESTINATION ${CMAKE_INSTALL_DATADIR}/doc/drover)
 install(DIRECTORY docs DESTINATION ${CMAKE_INSTALL_DATADIR}/doc/drover PATTERN "*.in" EXCLUDE)
 install(FILES contrib/systemd/droverd.service contrib/systemd/droverd.socket
               contrib/systemd/drover-drain.service contrib/systemd/drover-dns-helper.socket
-              contrib/systemd/drover-dns-helper@.service
+              contrib/systemd/drover-dns-helper@.service contrib/systemd/drover-policy.service
         DESTINATION lib/systemd/system)
 install(FILES contrib/packaging/lintian-overrides RENAME drover
         DESTINATION ${CMAKE_INSTALL_DATADIR}/lintian/overrides)

@@ -153,6 +153,30 @@ void dropFlows(const std::function<bool(const Flow& flow)>& isStale) {
   }
 }
 
+void dropDatagramFlows(const std::set<overlay::Address>& addresses,
+                       const std::set<uint16_t>& ports) {
+  const std::set<overlay::Address> own =
+      ports.empty() ? std::set<overlay::Address>() : overlay::Netlink().addresses();
+  std::vector<Note> stale;
+  const Socket socket = eachNote([&](Note note) {
+    if (nfnl_ct_get_proto(note.get()) == IPPROTO_TCP) return;
+    const std::optional<Flow> flow = flowOf(note.get(), own);
+    bool isAffected = flow && ports.contains(flow->port.number);
+    for (const int direction : {0, 1}) {
+      const auto source = overlay::addressOf(nfnl_ct_get_src(note.get(), direction));
+      isAffected = isAffected || (source && addresses.contains(*source));
+    }
+    if (isAffected) stale.push_back(std::move(note));
+  });
+  for (const Note& each : stale) {
+    const bool isUdp = nfnl_ct_get_proto(each.get()) == IPPROTO_UDP;
+    // libnl cannot name the entries of every other protocol, and they expire by themselves.
+    const int result = isUdp ? deleteByReplyTuple(socket.get(), each.get())
+                             : nfnl_ct_del(socket.get(), each.get(), 0);
+    if (isUdp && result != -NLE_OBJ_NOTFOUND) check(result, "removal of a conntrack entry");
+  }
+}
+
 std::optional<overlay::Address> translatedSource(const overlay::Address& client,
                                                  const MeshTarget& server) {
   std::optional<overlay::Address> source;

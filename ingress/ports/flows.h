@@ -29,6 +29,11 @@ bool isStale(const Flow& flow, const SharedPorts& ports, const PortHolders& hold
 // Removes the notes of those of which `isStale` says so. Blocks. Throws overlay::KernelError.
 void dropFlows(const std::function<bool(const Flow& flow)>& isStale);
 
+// Removes the entries other than TCP's that involve one of `addresses`, or that have gone to one of
+// the UDP `ports` of this host. Blocks. Throws overlay::KernelError.
+void dropDatagramFlows(const std::set<overlay::Address>& addresses,
+                       const std::set<uint16_t>& ports);
+
 // Ends the TCP connections that this host has opened or forwarded to a server for which `isGone`
 // returns true. Blocks. Throws overlay::KernelError.
 void endConnections(const std::function<bool(const overlay::Address& server)>& isGone);

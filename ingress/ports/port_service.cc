@@ -11,7 +11,7 @@ namespace ingress {
 namespace {
 
 // Records come in groups.
-constexpr base::milliseconds together(5);
+constexpr base::milliseconds together(5), guardEvery(250);
 // No event reports which ports other processes listen on, or whether the rules are still in place.
 constexpr base::milliseconds listenersEvery(5'000), takersEvery(1'000), rulesEvery(30'000);
 
@@ -238,6 +238,12 @@ base::Task<> PortService::reconcile() {
   std::function<PortsDone()> job = parts_.kernel.removeAll;
   if (isActive_) {
     PortPlan plan = this->plan();
+    bool isGuarded = true;
+    if (guard_) isGuarded = co_await guard_();
+    if (!isGuarded) {
+      ended_.merge(plan.ended);
+      co_return controller_.wakeAfter(guardEvery);
+    }
     if (plan.isPartial) controller_.wakeAt(parts_.dataPath.syncDeadline());
     plan.now = parts_.loop.now();
     plan.isDoubtful = plan.now >= rulesSeenAt_ + rulesEvery;

@@ -41,6 +41,10 @@ class PortService {
   void setServicePorts(ServicePorts ports, ServiceAnswerers answerers);
   // Likewise those that the balancer has for UDP.
   void setRoutedPorts(RoutedPorts ports);
+  const ServiceWorld& services() const { return services_; }
+  const RoutedPorts& routedPorts() const { return routedPorts_; }
+  // Awaited before the rules change. They stay as they are unless it returns true.
+  void setGuard(std::function<base::Task<bool>()> guard) { guard_ = std::move(guard); }
   // Whether hosts send connections to it as a task of a service.
   bool serves(const std::string& container) const;
   // The address of a host in the mesh; empty: none.
@@ -79,6 +83,7 @@ class PortService {
   RoutedPorts routedPorts_;
   ServiceWorld services_;
   std::set<MeshTarget> ended_;  // tasks, connections to which are still to be removed
+  std::function<base::Task<bool>()> guard_;
   PortsDone done_;
   size_t shared_ = 0;
   std::string fault_;

@@ -54,7 +54,8 @@ Findings checkSettings(const std::vector<MemberFacts>& members) {
       {"overlay_networks", Severity::failure}, {"gossip_port", Severity::failure},
       {"vxlan_port", Severity::failure},       {"lb_entrypoints", Severity::warning},
       {"balance_nodes", Severity::warning},    {"acme_server", Severity::warning},
-      {"swarm_api", Severity::warning},        {"local_passwords", Severity::warning}};
+      {"swarm_api", Severity::warning},        {"local_passwords", Severity::warning},
+      {"publish_allow", Severity::failure}};
   Findings found;
   for (const auto& [name, severity] : shared) {
     const std::string values = differences(members, [name = name](const MemberFacts& each) {

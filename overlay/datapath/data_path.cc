@@ -139,6 +139,7 @@ void DataPath::tellFacts() {
   own_.port = static_cast<uint16_t>(parts_.settings.wireguardPort);
   own_.addressV4 = addressV4();
   own_.mtu = usualMtu;
+  own_.enforcesPolicy = true;
   own_.dataPath = Address::parse(parts_.dataPathAddress());
   for (const cluster::Node& each : parts_.nodes.nodes()) {
     std::optional<Address> address = each.self ? dataAddressOf(each) : std::nullopt;
@@ -237,6 +238,10 @@ base::Task<> DataPath::reconcile() {
 base::Task<> DataPath::speedUp() {
   if (!isActive_ || !isSynced()) co_return;
   KernelPlan wanted = plan();
+  std::set<std::string> policed = networksWithPolicy();
+  for (const std::string& each : policed)
+    wanted.tunnels.at(tunnelName(parts_.directory.all().at(each))).hasPolicy = true;
+  std::erase_if(policed_, [&policed](const std::string& each) { return !policed.contains(each); });
   tunneled_.clear();
   for (const auto& [name, tunnel] : wanted.tunnels)
     tunneled_.insert(tunnel.containers.begin(), tunnel.containers.end());
@@ -244,6 +249,34 @@ base::Task<> DataPath::speedUp() {
                                       before = fastPath_] { return speedUp(wanted, before); };
   std::string done = co_await base::offload(parts_.loop, std::move(job));
   if (isActive_) fastPath_ = std::move(done);
+  policed_ = std::move(policed);
+}
+
+std::set<std::string> DataPath::networksWithPolicy() const {
+  std::set<std::string> ids;
+  for (const auto& [id, network] : parts_.directory.all()) {
+    if (hasPolicy_(network)) ids.insert(id);
+  }
+  return ids;
+}
+
+base::Task<> DataPath::fastPathSettled() {
+  while (isActive_ && !isSynced()) co_await base::sleepFor(parts_.loop, afterChange);
+  if (!isActive_ || std::ranges::includes(policed_, networksWithPolicy())) co_return;
+  speedUp_.wake();
+  speedUp_.wakeAt(parts_.loop.now());
+  co_await speedUp_.settled();
+}
+
+std::string DataPath::whyNoPolicy() const {
+  if (!parts_.nodes.clustered()) return "this host is in no cluster; run \"docker swarm init\"";
+  if (!parts_.settings.spanningNetworks) return "the setting overlay_networks is off";
+  for (const cluster::Node& each : parts_.nodes.nodes()) {
+    const auto facts = hosts_.find(each.id);
+    if (!each.self && facts != hosts_.end() && !facts->second.enforcesPolicy)
+      return "node " + each.name + " runs an earlier release of drover; upgrade it first";
+  }
+  return {};
 }
 
 // The hosts that the mesh should reach.
@@ -322,6 +355,7 @@ base::Task<> DataPath::watchKernel(NoticesAbout about) {
     co_await poll.readable();
     if (!takeNotices(socket.get(), about)) continue;
     if (about == NoticesAbout::ruleTables) doubtsFirewall_ = true;
+    if (about == NoticesAbout::ruleTables) tableListener_();
     if (about == NoticesAbout::hostFirewalls) doubtsHostFirewalls_ = true;
     base::milliseconds rest =
         std::clamp<base::milliseconds>(restAfter * lastTook_, afterChange, longestAfterChange);

@@ -72,6 +72,16 @@ class DataPath {
   }
   // Called when somebody has removed our rules from the kernel, and probably not ours alone.
   void onFlush(std::function<void()> listener) { flushed_.push_back(std::move(listener)); }
+  // Called as soon as any program has created or deleted a table.
+  void onTableChange(std::function<void()> listener) { tableListener_ = std::move(listener); }
+  // `hasPolicy` says whether a network's new connections must pass the firewall.
+  void setPolicyTest(std::function<bool(const Network&)> hasPolicy) {
+    hasPolicy_ = std::move(hasPolicy);
+  }
+  // Waits until the fast path follows that test, which takes until isSynced().
+  base::Task<> fastPathSettled();
+  // Returns why network policy cannot be enforced in this cluster, or an empty string.
+  std::string whyNoPolicy() const;
   // Returns the nodes that are down and whose host does not respond through the mesh either.
   std::set<cluster::NodeId> cutOff() const;
   void onCutOff(std::function<void()> listener) { cutOffListeners_.push_back(std::move(listener)); }
@@ -111,6 +121,7 @@ class DataPath {
   base::Task<> watchKernel(NoticesAbout about);
   PublishedPorts published() const;
   KernelPlan plan() const;
+  std::set<std::string> networksWithPolicy() const;
   void tell(const KernelReport& report);
   void tellParts(const std::set<std::string>& tunnels);
   void lookAtWays();
@@ -127,6 +138,9 @@ class DataPath {
   KernelDone done_;
   base::milliseconds lastTook_{0};  // to look at the kernel, and to change it
   std::vector<std::function<void()>> flushed_, cutOffListeners_;
+  std::function<void()> tableListener_ = [] {};
+  std::function<bool(const Network&)> hasPolicy_ = [](const Network&) { return false; };
+  std::set<std::string> policed_;  // the IDs of such networks, as the fast path has them
   std::vector<WayListener> wayListeners_;
   std::map<cluster::NodeId, ProbeTable::Way> ways_;  // as they were told of
   int meshPort_ = 0;                                 // UDP, by which its packets go

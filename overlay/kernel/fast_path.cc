@@ -56,6 +56,7 @@ std::string ofNetwork(const std::string& device, const Tunnel& tunnel, const Bri
   const auto to = [indexOf](const std::string& name) {
     return " fwd to " + std::to_string(indexOf(name.c_str())) + "\n";
   };
+  const std::string only = tunnel.hasPolicy ? " tcp flags & syn == 0" : "";
   std::string rules = set("here" + suffix, "ether_addr", here) +
                       set("elsewhere" + suffix, "ether_addr", elsewhere) +
                       set("senders" + suffix, "iface_index . ether_addr . ipv4_addr", senders[0]) +
@@ -67,11 +68,11 @@ std::string ofNetwork(const std::string& device, const Tunnel& tunnel, const Bri
   rules += "chain out" + suffix + " {" + on + "s = { " + names + " } priority 0;\n";
   for (const char* family : {"", "6"}) {
     rules += "ether daddr @elsewhere" + suffix + " iif . ether saddr . ip" + family +
-             " saddr @senders" + family + suffix + " goto send" + suffix + "\n";
+             " saddr @senders" + family + suffix + only + " goto send" + suffix + "\n";
   }
   rules += "}\nchain in" + suffix + " {" + on + " \"" + device + "\" priority 0;\n";
-  rules +=
-      "ether daddr @here" + suffix + " ether saddr @elsewhere" + suffix + to(tunnel.bridge) + "}\n";
+  rules += "ether daddr @here" + suffix + " ether saddr @elsewhere" + suffix + only +
+           to(tunnel.bridge) + "}\n";
   return rules;
 }
 

@@ -6,6 +6,7 @@
 // bridge_ports.h) goes straight to the tunnel. An incoming frame is sent through the bridge device,
 // which finds the container's current port even while droverd is stopped. All other frames take the
 // usual path. Both directions of a connection take the same path, or conntrack would see only one.
+// On a network with a policy, only TCP segments that cannot open a connection take the fast path.
 
 #include <map>
 #include <string>

@@ -73,7 +73,8 @@ struct MeshFacts {
   // Where it receives container traffic, if not at its advertised address.
   std::optional<Address> dataPath = {};
   ClientFacts clients = {};
-  bool acceptsRouted = false;  // see routed_path.h
+  bool acceptsRouted = false;   // see routed_path.h
+  bool enforcesPolicy = false;  // earlier releases have no network policy
   bool operator==(const MeshFacts&) const = default;
 };
 std::string encode(const MeshFacts& facts);

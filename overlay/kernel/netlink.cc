@@ -460,6 +460,21 @@ void Netlink::reflect(const std::set<std::string>& bridges) {
   });
 }
 
+void Netlink::filterBridge(const std::string& bridge) {
+  Message message(nlmsg_alloc_simple(RTM_NEWLINK, 0));
+  ifinfomsg head{};
+  head.ifi_index = indexOf(bridge);
+  nlmsg_append(message.get(), &head, sizeof head, NLMSG_ALIGNTO);
+  nlattr* info = nla_nest_start(message.get(), IFLA_LINKINFO);
+  nla_put_string(message.get(), IFLA_INFO_KIND, "bridge");
+  nlattr* data = nla_nest_start(message.get(), IFLA_INFO_DATA);
+  nla_put_u8(message.get(), IFLA_BR_NF_CALL_IPTABLES, 1);
+  nla_put_u8(message.get(), IFLA_BR_NF_CALL_IP6TABLES, 1);
+  nla_nest_end(message.get(), data);
+  nla_nest_end(message.get(), info);
+  check(nl_send_sync(socket_.get(), message.release()), "settings of bridge " + bridge);
+}
+
 void Netlink::removeDevice(const std::string& name) {
   int index = static_cast<int>(::if_nametoindex(name.c_str()));
   if (index == 0) return;

@@ -94,6 +94,8 @@ class Netlink {
   // Has these bridges send frames back to the container that they come from, too: one that asks a
   // service may be the one that answers.
   void reflect(const std::set<std::string>& bridges);
+  // Has the bridge pass its frames to the IPv4 and IPv6 firewall, whatever the host's default is.
+  void filterBridge(const std::string& bridge);
   // Has these routes, and no others of ours, unless they are to be kept. Each needs its device, and
   // this host its source.
   void keepRoutes(const HostRoutes& wanted, bool keepsOthers = false);

@@ -51,6 +51,7 @@ struct Tunnel : TunnelDevice {
   std::set<Address> ownIps;  // that this host has for the network's services
   bool hasIpv6 = false;
   RoutedNetwork routed;
+  bool hasPolicy = false;  // new connections must pass the firewall
 };
 
 // Returns the index of a device, or 0 if it does not exist. Rules that forward to a device name it

@@ -3,6 +3,7 @@
 // The settings of networks that span hosts (base/setting.h).
 
 #include <string>
+#include <vector>
 
 #include "base/setting.h"
 
@@ -18,6 +19,7 @@ struct NetworkSettings {
   int wireguardPort = 7949;
   int vxlanPort = 7947;
   bool firewallExceptions = true;
+  std::vector<std::string> publishAllow = {};
 
   bool operator==(const NetworkSettings&) const = default;
 
@@ -69,6 +71,12 @@ struct NetworkSettings {
               .help = "Whether droverd admits the traffic on its own devices in a host firewall "
                       "that denies by default, such as ufw or firewalld."},
           &NetworkSettings::firewallExceptions);
+    visit(Key{.name = "publish_allow",
+              .help = "Subnets of the clients that may use published ports; without any, everyone "
+                      "may. The label io.drover.publish.allow overrides it, and it does not cover "
+                      "the load balancer's entrypoints. Must be the same on every node.",
+              .form = Key::Form::subnet},
+          &NetworkSettings::publishAllow);
   }
 };
 

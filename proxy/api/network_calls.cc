@@ -300,6 +300,14 @@ base::Task<> NetworkCalls::createOfEngine(Exchange& exchange, RouteMatch match, 
     co_await sendError(exchange, 501, parts_.local.commonHeaders(), std::move(why), false);
     co_return;
   }
+  const std::string request = base::readAsGo(body, docker::networkCreateType).text;
+  if (const std::string label =
+          overlay::policyLabelIn(base::textMap(base::parseJson(request), "Labels"));
+      !label.empty()) {
+    const std::string why = parts_.here.whyNoPolicy(label);
+    throw base::ApiError(
+        400, why.empty() ? overlay::policyRefusal(label, "this would be no overlay network") : why);
+  }
   std::optional<orchestrator::NodeName> named =
       orchestrator::parseNodeName(parts_.nodes, orchestrator::requestedName(body).value_or(""));
   std::optional<cluster::Node> node = parts_.locator.node(parts_.nodes.self());

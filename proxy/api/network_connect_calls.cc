@@ -10,6 +10,7 @@
 #include "cluster/catalog/merge_errors.h"
 #include "docker/heads.h"
 #include "docker/request_types.h"
+#include "docker/requested_labels.h"
 #include "proxy/http/json_body.h"
 #include "proxy/http/respond.h"
 #include "workloads/orchestrator/names/node_name.h"
@@ -19,6 +20,16 @@ namespace {
 
 // A network driver may have to ask elsewhere.
 constexpr base::milliseconds connectCallTimeout(60'000);
+
+// The container is to join `network`, which is no overlay network.
+void refuseWithPolicy(const catalog::ContainerIndex::Entry* container, const std::string& network) {
+  if (!container) return;
+  docker::LabelPairs given = docker::requestedLabels(container->second.labels);
+  std::erase_if(given, [](const auto& each) { return each.first == labels::publishAllowLabel; });
+  const std::string why = overlay::policyRefusal(overlay::policyLabelIn(given),
+                                                 overlay::whyNetworkHasNoPolicy(network));
+  if (!why.empty()) throw base::ApiError(400, why);
+}
 
 }  // namespace
 
@@ -122,6 +133,9 @@ base::Task<> NetworkCalls::join(Exchange& exchange, RouteMatch match) {
     co_await parts_.objects.sendLocated(exchange, located);
     co_return;
   }
+  if (match.route().pattern.ends_with("/connect") && !find(match.object))
+    refuseWithPolicy(parts_.index.find(container).entry,
+                     base::decodePath(match.object).value_or(""));
   base::HttpCall call =
       passedOn(exchange.request(), std::move(body), connectCallTimeout, parts_.maxBody);
   const cluster::Node& node = *located.node;

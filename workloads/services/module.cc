@@ -84,7 +84,8 @@ Module::Module(catalog::Context& c, scheduler::Module& placement, overlay::Modul
       edits({c, c.store, directory, overlay.networks, swarmNetworks, access,
              [this, &c, &ingress] {
                return hostPortsInUse(c, directory, ingress.balancer.currentPlan());
-             }}),
+             },
+             overlay.localNetworks}),
       dataEdits(c.store, edits, directory),
       images({c, c.nodeClient, directory, edits}),
       webhooks({c, c.store, directory, edits, images}),

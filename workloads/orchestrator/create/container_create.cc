@@ -109,6 +109,9 @@ base::Task<ContainerCreate::Created> ContainerCreate::create(CreateOrder order,
     std::string why = scheduler::whyNotPublished(policy);
     if (!why.empty()) refusal = {400, std::move(why)};
   }
+  if (const std::string why = networks_.whyNoPolicy(overlay::policyLabelIn(policy.labels));
+      refusal.ok() && !why.empty())
+    refusal = {400, why};
   if (refusal.ok()) refusal = co_await claimed.takeName(order.name);
   const std::string askedNetwork = order.request.networkMode();
   if (refusal.ok())

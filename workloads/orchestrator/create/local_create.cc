@@ -113,6 +113,10 @@ base::Task<> LocalCreate::ownFactsKnown() {
 base::Task<CreateAttempt> LocalCreate::create(const CreateOrder& order) {
   const labels::Decoded& asked = order.asked;
   CreateAttempt made;
+  if (const std::string why = networks_.whyPolicyCannotApply(order.request); !why.empty()) {
+    made.reply = refused(400, why);
+    co_return made;
+  }
   co_await ownFactsKnown();
   std::unique_ptr<volumes::VolumeMove::Use> use = volumeMove_.use(asked.policy.volumes);
   if (!use) {

@@ -9,6 +9,7 @@
 #include "base/text.h"
 #include "labels/decode.h"
 #include "labels/keys.h"
+#include "labels/network_policy.h"
 #include "labels/protected_label.h"
 #include "labels/routes.h"
 #include "labels/storage_policy.h"
@@ -79,8 +80,13 @@ std::vector<std::string> labelErrors(const ServiceSpec& spec) {
   std::vector<std::string> errors = routeLabelErrors(spec);
   errors.push_back(labels::protectedLabelError(spec.json));
   errors.push_back(cronError(spec));
-  for (const auto& [key, value] : base::textMap(spec.json, "Labels"))
+  for (const auto& [key, value] : base::textMap(spec.json, "Labels")) {
     errors.push_back(serviceLabelError(key, value));
+    if (labels::isNetworkPolicyLabel(key) && taskLabelsOf(spec)[key] != value)
+      errors.push_back(key +
+                       ": cannot be enforced as a service label; use --container-label, or labels "
+                       "instead of deploy.labels");
+  }
   for (const rapidjson::Value& mount :
        base::elements(part(part(spec.json, "TaskTemplate"), "ContainerSpec"), "Mounts")) {
     errors.push_back(labels::protectedLabelError(part(mount, "VolumeOptions")));

@@ -166,14 +166,24 @@ void ServiceEdits::tryContainer(const Service& service) const {
   Task task;
   task.id = std::string(parts_.nodes.self().text());
   task.slot = 1;
-  TaskRequest request = requestOf(service, task, {"node", "node", "linux", "x86_64"},
-                                  [](const std::string& network) { return network; });
+  TaskRequest request =
+      requestOf(service, task, {"node", "node", "linux", "x86_64"}, [](const std::string& network) {
+        const auto local = nodeLocalNetwork(network);
+        return local ? local->name : network;
+      });
   if (!request.fault.empty()) refuse(400, "InvalidArgument", request.fault);
   base::Result<std::vector<UnitMember>> unit = unitOf(request.body);
   if (!unit.ok()) throw ApiError(400, unit.why());
   for (const UnitMember& each : unit.value()) {
     if (auto problem = labels::decode(each.request).problem)
       throw ApiError(400, problem->message());
+    std::string why =
+        parts_.localNetworks.whyNoPolicy(overlay::policyLabelIn(each.request.labels()));
+    if (why.empty())
+      why = overlay::whyPolicyCannotApply(each.request, [](const std::string& network) {
+        return !network.empty() && network != "default" && !nodeLocalNetwork(network);
+      });
+    if (!why.empty()) throw ApiError(400, why);
   }
   if (std::string fault = storageFault(service); !fault.empty()) throw ApiError(400, fault);
 }

@@ -11,6 +11,7 @@
 
 #include "cluster/catalog/object_store.h"
 #include "overlay/model/network_directory.h"
+#include "overlay/network_parts.h"
 #include "workloads/services/store/port_choice.h"
 #include "workloads/services/store/service_access.h"
 #include "workloads/services/store/service_directory.h"
@@ -30,6 +31,7 @@ class ServiceEdits {
     const SwarmNetworks& swarmNetworks;
     const ServiceAccess& access;
     std::function<PortSet()> hostPorts;  // of containers and of the load balancer
+    const overlay::NetworkParts& localNetworks;
   };
   // All must outlive it.
   explicit ServiceEdits(Parts parts) : parts_(parts) {}

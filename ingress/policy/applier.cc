@@ -1,0 +1,157 @@
+#include "ingress/policy/applier.h"
+
+#include <algorithm>
+#include <filesystem>
+#include <fstream>
+#include <iterator>
+#include <sstream>
+
+#include "base/private_file.h"
+#include "ingress/policy/chains.h"
+
+namespace policy {
+namespace {
+
+constexpr std::string_view savedHeaderStart = "# containers:";
+
+std::map<uint16_t, std::string> udpRulesOf(const Publishers& publishers) {
+  std::map<uint16_t, std::string> rules;
+  for (const auto& [port, all] : publishers) {
+    for (const Publisher& each : all) {
+      if (port.protocol == "udp" && each.isLive && (each.allow || each.workload->from))
+        rules[port.number] += each.workload->id;
+    }
+  }
+  return rules;
+}
+
+}  // namespace
+
+// The engine's listener for a container that starts precedes the container's record by a moment.
+std::set<Port> Applier::takenPorts(const Publishers& publishers, base::Time now, bool isEngineUp,
+                                   Applied& applied) {
+  constexpr std::chrono::seconds takenAfter(2);
+  std::optional<ingress::HostPorts> listeners;
+  std::map<Port, base::Time> since;
+  std::set<Port> taken;
+  for (const auto& [port, all] : publishers) {
+    if (std::ranges::any_of(all, &Publisher::isLiveHere) ||
+        std::ranges::none_of(all, [](const Publisher& each) { return each.isHere && each.allow; }))
+      continue;
+    applied.watchesListeners = true;
+    if (!listeners) listeners = kernel_.listeners();
+    const auto known = listenedSince_.find(port);
+    const bool wasTaken = known != listenedSince_.end() && now >= known->second + takenAfter;
+    if (!listeners->contains({port.protocol, port.number}) || (!isEngineUp && !wasTaken)) continue;
+    since[port] = known == listenedSince_.end() ? now : known->second;
+    if (wasTaken) taken.insert(port);
+  }
+  listenedSince_ = std::move(since);
+  return taken;
+}
+
+// Datagrams would keep passing on the entry of an address's former holder.
+void Applier::dropStaleFlows(const Holders& holders, const Tables& tables,
+                             const std::map<uint16_t, std::string>& udpRules) {
+  std::set<overlay::Address> addresses;
+  for (const auto& [address, holder] : holders) {
+    const std::string& network = holder.endpoint->network;
+    if (!policed_.contains(network) && tables.policed.contains(network) &&
+        holder.workload->hasPolicy())
+      addresses.insert(address);
+  }
+  auto next = holders.begin();
+  for (const auto& [address, former] : *holders_) {
+    while (next != holders.end() && next->first < address) next++;
+    const bool isKept = next != holders.end() && next->first == address &&
+                        (next->second.workload == former.workload ||
+                         next->second.workload->id == former.workload->id);
+    if (!isKept && policed_.contains(former.endpoint->network)) addresses.insert(address);
+  }
+  std::set<uint16_t> ports;
+  for (const auto& [port, rules] : udpRules) {
+    if (udpRules_[port] != rules) ports.insert(port);
+  }
+  if (!addresses.empty() || !ports.empty()) kernel_.dropFlows(addresses, ports);
+}
+
+void Applier::save(const Snapshot& snapshot, const Tables& tables) {
+  std::string text(savedHeaderStart);
+  for (const SharedWorkload& each : snapshot.workloads) {
+    const bool isRestricted =
+        each->hasPolicy() || each->allow || (snapshot.defaultAllow && !each->ports.empty());
+    if (each->host == snapshot.self && isRestricted) text.append(" ").append(each->id);
+  }
+  if (isSaved_ && text == savedHeader_) return;
+  savedHeader_ = text;
+  isSaved_ = false;
+  text += "\n";
+  for (const overlay::RuleTable& each : tables.all) text += overlay::replacementBy(each);
+  base::writePrivateFile(file_, text);
+  isSaved_ = true;
+}
+
+Applier::Applied Applier::apply(const Snapshot& snapshot, base::Time now, bool isEngineUp) {
+  Applied applied{std::make_shared<const Holders>(holdersOf(snapshot))};
+  const Holders& holders = *applied.holders;
+  const Publishers publishers = publishersOf(snapshot);
+  const Tables tables =
+      tablesOf(snapshot, holders, publishers, takenPorts(publishers, now, isEngineUp, applied));
+  const std::set<std::string> present = kernel_.presentTables();
+  std::erase_if(done_, [&present](const auto& each) {
+    return !each.second.rules.empty() && !present.contains(each.first);
+  });
+  if (std::ranges::any_of(tables.all, [this](const overlay::RuleTable& each) {
+        return !done_.contains(each.name) || done_.at(each.name) != each;
+      })) {
+    isSaved_ = false;
+    kernel_.putTables(tables.all, done_);
+  }
+  try {
+    kernel_.filterBridges(tables.bridges, filtered_);
+  } catch (const std::runtime_error& error) {
+    applied.bridgeError = error.what();
+  }
+  std::map<uint16_t, std::string> udpRules = udpRulesOf(publishers);
+  // The tables of an earlier droverd have seen the flows that exist.
+  if (!holders_ && !present.contains(tables.all.front().name))
+    holders_ = std::make_shared<const Holders>();
+  if (holders_) {
+    dropStaleFlows(holders, tables, udpRules);
+    for (const auto& each : *holders_) {
+      if (!holders.contains(each.first)) applied.released.insert(each);
+    }
+  }
+  holders_ = applied.holders;
+  policed_ = tables.policed;
+  udpRules_ = std::move(udpRules);
+  save(snapshot, tables);
+  return applied;
+}
+
+void Applier::keepSaved() {
+  if (hasSaved() && !kernel_.presentTables().contains(std::string("inet ") + tableName))
+    kernel_.load(file_);
+}
+
+void Applier::remove() {
+  std::filesystem::remove(file_);
+  kernel_.putTables(noTables().all, done_);
+  *this = Applier(kernel_, file_);
+}
+
+bool Applier::hasSaved() const {
+  std::error_code ignored;
+  return std::filesystem::exists(file_, ignored);
+}
+
+std::vector<std::string> Applier::savedContainers() const {
+  std::string header;
+  std::ifstream file(file_);
+  std::getline(file, header);
+  if (!header.starts_with(savedHeaderStart)) return {};
+  std::istringstream words(header.substr(savedHeaderStart.size()));
+  return {std::istream_iterator<std::string>(words), {}};
+}
+
+}  // namespace policy

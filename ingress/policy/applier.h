@@ -1,0 +1,52 @@
+#pragma once
+
+// Applies snapshots to the kernel, and saves the tables for the next boot. The calls block, and
+// throw std::runtime_error. One thread at a time may use it.
+
+#include "base/loop.h"
+#include "ingress/policy/kernel.h"
+#include "ingress/policy/table.h"
+
+namespace policy {
+
+class Applier {
+ public:
+  // `file` is where the tables are saved, as input for `nft -f`.
+  Applier(Kernel kernel, std::string file) : kernel_(std::move(kernel)), file_(std::move(file)) {}
+
+  struct Applied {
+    std::shared_ptr<const Holders> holders;
+    Holders released = {};          // the former holders of addresses
+    bool watchesListeners = false;  // the rules depend on the processes of the host
+    std::string bridgeError = {};   // why traffic on a bridge may miss the rules
+  };
+  // While the engine is starting, its own listeners would count as processes of the host.
+  Applied apply(const Snapshot& snapshot, base::Time now, bool isEngineUp);
+  // Loads the saved tables, unless the kernel has them.
+  void keepSaved();
+  void remove();
+  bool hasSaved() const;
+  // Returns the IDs of this node's containers that the saved tables protect.
+  std::vector<std::string> savedContainers() const;
+
+ private:
+  std::set<Port> takenPorts(const Publishers& publishers, base::Time now, bool isEngineUp,
+                            Applied& applied);
+  void dropStaleFlows(const Holders& holders, const Tables& tables,
+                      const std::map<uint16_t, std::string>& udpRules);
+  void save(const Snapshot& snapshot, const Tables& tables);
+
+  Kernel kernel_;
+  std::string file_;
+  overlay::RuleTables done_;
+  bool isSaved_ = false;
+  std::set<unsigned> filtered_;
+  std::map<Port, base::Time> listenedSince_;
+  // These are of the last snapshot.
+  std::shared_ptr<const Holders> holders_;
+  std::set<std::string> policed_;
+  std::map<uint16_t, std::string> udpRules_;
+  std::string savedHeader_;
+};
+
+}  // namespace policy

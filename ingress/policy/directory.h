@@ -1,0 +1,62 @@
+#pragma once
+
+// Follows the containers and networks of all nodes, and takes snapshots of them. While nothing has
+// a policy, it keeps no copy of the containers.
+
+#include "cluster/catalog/context.h"
+#include "ingress/policy/snapshot.h"
+#include "ingress/ports/port_service.h"
+#include "overlay/module.h"
+
+namespace policy {
+
+class Directory {
+ public:
+  // All must outlive it. `changed` is called when the rules may have to change.
+  Directory(catalog::Context& context, overlay::Module& overlay, const ingress::PortService& ports,
+            std::function<void()> changed);
+
+  // Whether a container, a network or the settings have a policy.
+  bool isInUse() const { return defaultAllow_ || !labeled_.empty(); }
+  Snapshot snapshot() const;
+  // Returns nullptr for an unknown container, and while no policy is in use.
+  SharedWorkload find(const std::string& id) const;
+  bool hasPolicyOn(const overlay::Network& network) const;
+  // Reports a change if the routing mesh has other ports than at the last call.
+  void comparePorts();
+
+  // These anticipate the record of one of this node's containers, for up to a minute.
+  void expectStart(const std::string& id);
+  void expectEndpoint(const std::string& id, catalog::Endpoint endpoint);
+
+ private:
+  using Entry = catalog::ContainerIndex::Entry;
+  struct Expected {
+    base::Time until;
+    bool starts = false;
+    std::vector<catalog::Endpoint> endpoints = {};
+  };
+
+  void containerChanged(const cluster::NodeId& owner, const std::string& id);
+  void networkChanged(const overlay::Network& network, bool isGone);
+  void setLabeled(const std::string& id, bool isLabeled);
+  SharedWorkload workloadFor(const Entry& entry) const;
+  void update(const std::string& id);
+  void updateAll(const std::function<bool(const Entry&)>& isAffected);
+  void addServices(Snapshot& snapshot) const;
+  Expected& expected(const std::string& id);
+
+  catalog::Context& context_;
+  const overlay::DataPath& dataPath_;
+  const ingress::PortService& ports_;
+  const std::function<void()> changed_;
+  const SharedRule defaultAllow_;
+  std::set<std::string> labeled_;  // the IDs of containers and networks
+  Networks networks_;
+  std::map<std::string, SharedWorkload> workloads_;
+  std::map<std::string, size_t> policed_;  // by network, the endpoints of workloads with a policy
+  std::map<std::string, Expected> expected_;
+  std::tuple<ingress::ServicePorts, ingress::ServiceAnswerers, ingress::RoutedPorts> meshPorts_;
+};
+
+}  // namespace policy

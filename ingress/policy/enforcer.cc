@@ -1,0 +1,144 @@
+#include "ingress/policy/enforcer.h"
+
+#include <algorithm>
+
+#include "base/offload.h"
+#include "ingress/policy/chains.h"
+
+namespace policy {
+
+Enforcer::Enforcer(catalog::Context& context, overlay::Module& overlay, const Directory& directory,
+                   const Kernel& kernel, const std::string& stateDir)
+    : context_(context),
+      dataPath_(overlay.dataPath),
+      directory_(directory),
+      isOn_(overlay.isOn),
+      presentTables_(kernel.presentTables),
+      applier_(std::make_shared<Applier>(kernel, stateDir + "/policy.nft")),
+      hasRules_(applier_->hasSaved()),
+      isAdopting_(hasRules_),
+      controller_(context, {.name = "network-policy", .runsOn = catalog::RunsOn::everyHost},
+                  [this] { return reconcile(); }),
+      tableCheck_(context, {.name = "network-policy-tables", .runsOn = catalog::RunsOn::demand},
+                  [this] { return checkTables(); }) {
+  // Outside of a cluster, nothing else starts the first pass.
+  if (hasRules_ || directory.isInUse()) controller_.wakeAfter(std::chrono::seconds(1));
+  overlay.dataPath.onTableChange([this] {
+    if (hasRules_) tableCheck_.wake();
+  });
+  context.metrics.gauge("drover_policy_sync_failed",
+                        "1 if the rules of network policy could not be applied, otherwise 0.",
+                        [this] { return fault().empty() ? 0 : 1; });
+  context.metrics.gauge("drover_policy_update_seconds",
+                        "Duration of the last update of the rules of network policy.",
+                        [this] { return updateSeconds_; });
+}
+
+base::Task<> Enforcer::checkTables() {
+  const std::set<std::string> present = co_await base::offload(context_.loop, presentTables_);
+  std::set<std::string> ours;
+  std::ranges::copy_if(present, std::inserter(ours, ours.end()),
+                       [](const std::string& each) { return each.ends_with(tableName); });
+  if (std::exchange(tables_, ours) != ours || ours.empty()) controller_.wake();
+}
+
+bool Enforcer::knowsAllContainers() const {
+  return dataPath_.isSynced() && std::ranges::any_of(context_.nodes.nodes(), [](const auto& each) {
+           return each.self && each.complete;
+         });
+}
+
+base::Task<> Enforcer::run(void (Applier::*step)()) {
+  std::function<void()> work = [applier = applier_, step] { (*applier.*step)(); };
+  co_await base::runOffLoop(context_.loop, std::move(work));
+}
+
+base::Task<> Enforcer::reconcile() {
+  try {
+    const bool canEnforce = context_.nodes.clustered() && isOn_;
+    if (canEnforce) co_await update();
+    if (!canEnforce && hasRules_) co_await retire();
+  } catch (const std::exception& error) {
+    fault_ = error.what();
+    throw;
+  }
+  fault_.clear();
+  for (const std::string& each : warnings()) {
+    if (std::exchange(logged_, each) != each)
+      context_.log.warn("network policy needs attention", {{"reason", each}});
+  }
+}
+
+base::Task<> Enforcer::update() {
+  constexpr base::milliseconds adoptEvery(100), listenersEvery(3'000);
+  constexpr std::chrono::minutes releasedFor(1);
+  isAdopting_ = isAdopting_ && !knowsAllContainers();
+  if (isAdopting_) {
+    controller_.wakeAfter(dataPath_.isSynced() ? listenersEvery : adoptEvery);
+    co_return co_await run(&Applier::keepSaved);
+  }
+  if (!directory_.isInUse()) {
+    if (hasRules_) co_await run(&Applier::remove);
+    hasRules_ = false;
+    bridgeFault_.clear();
+    co_return;
+  }
+  hasRules_ = true;
+  const uint64_t began = context_.loop.readClock();
+  const base::Time now = context_.loop.now();
+  auto work = [applier = applier_, snapshot = directory_.snapshot(), now,
+               isEngineUp = static_cast<bool>(context_.state.facts())] {
+    return applier->apply(snapshot, now, isEngineUp);
+  };
+  Applier::Applied applied = co_await base::offload(context_.loop, std::move(work));
+  updateSeconds_ = static_cast<double>(context_.loop.readClock() - began) / 1e9;
+  holders_ = std::move(applied.holders);
+  std::erase_if(released_,
+                [&](const auto& each) { return now >= each.second.second + releasedFor; });
+  for (const auto& [address, holder] : applied.released) released_[address] = {holder, now};
+  bridgeFault_ = std::move(applied.bridgeError);
+  if (applied.watchesListeners || !bridgeFault_.empty()) controller_.wakeAfter(listenersEvery);
+}
+
+base::Task<> Enforcer::retire() {
+  constexpr std::chrono::seconds checkEvery(10);
+  // The rules must also outlast the first moments in the next cluster.
+  isAdopting_ = true;
+  for (const std::string& id : applier_->savedContainers()) {
+    const catalog::NodeReply found =
+        co_await context_.nodeClient.inspect(catalog::NodeClient::here(), id);
+    if (found.status == 404) continue;
+    controller_.wakeAfter(checkEvery);
+    co_return co_await run(&Applier::keepSaved);
+  }
+  co_await run(&Applier::remove);
+  hasRules_ = isAdopting_ = false;
+}
+
+base::Task<bool> Enforcer::settled() {
+  if (!hasRules_ && !directory_.isInUse()) co_return true;
+  if (isAdopting_ && knowsAllContainers()) controller_.wake();
+  co_await controller_.settled();
+  co_return !isAdopting_ && fault_.empty();
+}
+
+std::vector<std::string> Enforcer::warnings() const {
+  if (!fault().empty()) return {"network policy is not current on this node: " + fault()};
+  if (context_.nodes.clustered() && isOn_) {
+    const std::string why = directory_.isInUse() ? dataPath_.whyNoPolicy() : "";
+    if (why.empty()) return {};
+    return {"network policy is not enforced on every node, because " + why};
+  }
+  if (hasRules_)
+    return {"the last rules of network policy stay in force until their containers are removed"};
+  if (!directory_.isInUse()) return {};
+  return {"the setting publish_allow is not enforced, because " + dataPath_.whyNoPolicy()};
+}
+
+const Holder* Enforcer::holderOf(const overlay::Address& address) const {
+  if (const auto known = holders_->find(address); known != holders_->end()) return &known->second;
+  const auto former = released_.find(address);
+  return former == released_.end() ? nullptr : &former->second.first;
+}
+
+}  // namespace policy

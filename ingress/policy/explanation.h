@@ -1,0 +1,15 @@
+#pragma once
+
+// What `why A --to B:PORT` shows. Pure.
+
+#include "clients/api/diagnosis.h"
+#include "ingress/policy/snapshot.h"
+
+namespace policy {
+
+// `from` is a container, a service or an address. `to` is the same with a colon and a port. Throws
+// base::ApiError.
+api::Explanation explainConnection(const Snapshot& snapshot, const std::string& from,
+                                   const std::string& to);
+
+}  // namespace policy

@@ -1,0 +1,123 @@
+#include "ingress/policy/gate.h"
+
+#include <algorithm>
+
+#include "base/url.h"
+#include "cluster/catalog/container_spec.h"
+#include "docker/requested_labels.h"
+#include "labels/decode.h"
+#include "overlay/model/network_request.h"
+
+namespace policy {
+namespace {
+
+// Longer than a node waits for the records of the others after a start of droverd.
+constexpr std::chrono::seconds gateLimit(15);
+constexpr base::milliseconds gateRetry(10);
+
+void refuseIf(const std::string& why) {
+  if (!why.empty()) throw base::ApiError(400, why);
+}
+
+// A container from the engine's own socket, or from before `swarm init`, was never checked.
+void requireValidLabels(docker::LabelPairs given) {
+  std::erase_if(given, [](const auto& each) { return !labels::isNetworkPolicyLabel(each.first); });
+  if (const auto problem = labels::decode(labels::Labels(given.begin(), given.end())).problem)
+    refuseIf(problem->message());
+}
+
+}  // namespace
+
+Gate::Gate(catalog::Context& context, overlay::Module& overlay, Directory& directory,
+           Enforcer& enforcer)
+    : context_(context), overlay_(overlay), directory_(directory), enforcer_(enforcer) {
+  context.local.beforeStarts(std::bind_front(&Gate::beforeStart, this));
+  overlay.localNetworks.beforeJoins(std::bind_front(&Gate::beforeJoin, this));
+}
+
+base::Task<> Gate::checkLocalNetwork(std::string name) {
+  const catalog::NodeReply found = co_await context_.nodeClient.get(
+      catalog::NodeClient::here(), "/networks/" + base::encodeQueryValue(name));
+  const std::string label =
+      overlay::policyLabelIn(base::textMap(base::parseJson(found.body), "Labels"));
+  if (!context_.nodes.clustered()) refuseIf(overlay_.localNetworks.whyNoPolicy(label));
+  refuseIf(overlay::policyRefusal(label, overlay::whyNetworkHasNoPolicy(name)));
+}
+
+base::Task<> Gate::beforeStart(std::string object) {
+  const catalog::NodeReply found = co_await context_.nodeClient.get(
+      catalog::NodeClient::here(), "/containers/" + object + "/json");
+  // The engine responds to the start in its own words, unless it is only slow.
+  if (found.status == 0 && enforcer_.hasRules()) found.throwFault();
+  if (found.status != 200) co_return;
+  const std::string id(base::text(base::parseJson(found.body), "Id"));
+  const docker::CreateRequest spec(catalog::specOf(id, found.body).value_or("{}"));
+  docker::LabelPairs given = docker::requestedLabels(spec);
+  const std::string label = overlay::policyLabelIn(given);
+  if (!label.empty()) {
+    // A node of an earlier release does not keep the other nodes from enforcing the rules.
+    if (!context_.nodes.clustered() || !overlay_.isOn)
+      refuseIf(overlay_.localNetworks.whyNoPolicy(label));
+    requireValidLabels(std::move(given));
+  }
+  const bool isEnforcing = context_.nodes.clustered() && overlay_.isOn;
+  std::vector<std::string> networks;
+  for (const auto& [name, endpoint] : spec.endpoints()) {
+    if (overlay_.localNetworks.find(name)) {
+      networks.push_back(name);
+    } else if (!overlay::isPredefined(name)) {
+      co_await checkLocalNetwork(name);
+    }
+  }
+  if (!label.empty()) refuseIf(overlay_.localNetworks.whyPolicyCannotApply(spec));
+  if (!isEnforcing || (label.empty() && !directory_.isInUse())) co_return;
+  co_await awaitRecord(id, std::move(networks), !label.empty());
+  directory_.expectStart(id);
+  co_await awaitRules(id, !label.empty());
+}
+
+base::Task<> Gate::beforeJoin(std::string id, catalog::Endpoint endpoint) {
+  if (!directory_.isInUse()) co_return;
+  co_await awaitRecord(id, std::vector<std::string>(), false);
+  directory_.expectEndpoint(id, std::move(endpoint));
+  co_await awaitRules(std::move(id), false);
+}
+
+base::Task<> Gate::awaitRecord(std::string id, std::vector<std::string> networks, bool isRequired) {
+  for (const base::Time until = context_.loop.now() + gateLimit; context_.loop.now() < until;) {
+    const catalog::ContainerIndex::Entry* entry = context_.index.find(id).entry;
+    const auto isRecorded = [entry](const std::string& name) {
+      return std::ranges::count(entry->second.endpoints, name, &catalog::Endpoint::network) > 0;
+    };
+    const bool isKnown = entry && entry->second.version > 0;
+    if (isKnown && std::ranges::all_of(networks, isRecorded)) co_return;
+    if (context_.index.wasRemoved(id)) co_return;
+    co_await context_.publisher.published();
+    co_await base::sleepFor(context_.loop, gateRetry);
+  }
+  if (isRequired || !networks.empty())
+    throw base::ApiError(
+        503, "cannot enforce network policy, because the container's address is not known");
+}
+
+base::Task<> Gate::awaitRules(std::string id, bool isLabeled) {
+  const base::Time until = context_.loop.now() + gateLimit;
+  const SharedWorkload workload = directory_.find(id);
+  const bool hasPolicy = workload && workload->hasPolicy();
+  const bool isRequired =
+      isLabeled || hasPolicy ||
+      (workload && !workload->ports.empty() && !overlay_.settings.publishAllow.empty());
+  bool isCurrent = co_await enforcer_.settled();
+  while (isRequired && enforcer_.isAdopting() && context_.loop.now() < until) {
+    co_await base::sleepFor(context_.loop, gateRetry);
+    isCurrent = co_await enforcer_.settled();
+  }
+  const std::string fault = enforcer_.fault();
+  if (isRequired && (!isCurrent || (hasPolicy && !fault.empty())))
+    throw base::ApiError(
+        500, "cannot enforce network policy: " +
+                 (fault.empty() ? "this node has not listed its containers yet" : fault));
+  if (hasPolicy) co_await overlay_.dataPath.fastPathSettled();
+}
+
+}  // namespace policy

@@ -1,0 +1,29 @@
+#pragma once
+
+// Holds back the start of a container, and its connection to a network, until its rules are in the
+// kernel. It refuses both if a rule cannot be enforced.
+
+#include "ingress/policy/enforcer.h"
+
+namespace policy {
+
+class Gate {
+ public:
+  // All must outlive it.
+  Gate(catalog::Context& context, overlay::Module& overlay, Directory& directory,
+       Enforcer& enforcer);
+
+ private:
+  base::Task<> beforeStart(std::string object);
+  base::Task<> beforeJoin(std::string id, catalog::Endpoint endpoint);
+  base::Task<> checkLocalNetwork(std::string name);
+  base::Task<> awaitRecord(std::string id, std::vector<std::string> networks, bool isRequired);
+  base::Task<> awaitRules(std::string id, bool isLabeled);
+
+  catalog::Context& context_;
+  overlay::Module& overlay_;
+  Directory& directory_;
+  Enforcer& enforcer_;
+};
+
+}  // namespace policy

@@ -1,0 +1,79 @@
+"""Network policy on nodes that have other settings, restart, or are in no cluster."""
+
+import contextlib
+import socket
+
+import pytest
+
+from harness.access import network_of
+from harness.cluster import await_agreement, form
+from harness.connections import Box, Echo, must_reach, reaches
+from harness.engine import wait_until
+from harness.outside import ADDRESSES, Outsider
+from harness.spanning import inside, tidy
+
+FROM_API = {"policy.from": "service=api 80"}
+
+
+@pytest.fixture
+def echo():
+    with contextlib.closing(Echo()) as server:
+        yield server
+
+
+def test_the_setting_is_the_default_of_published_ports(start_node, echo):
+    nodes = [start_node(number, "--publish-allow", f"{ADDRESSES[4]}/32") for number in (1, 2)]
+    assert "publish_allow is not enforced" in str(nodes[0].api.get("/drover/doctor").json()["Checks"])
+    form(nodes)
+    Box.run(nodes[1], "db", network="bridge", ports=[8080]).listen(echo, 80)
+    Box.run(nodes[1], "web", {"publish.allow": "all"}, "bridge", ports=[8081]).listen(echo, 80)
+    with Outsider(*(each.host for each in nodes)) as outsider:
+        for node in nodes:
+            other = f"203.0.113.{4 * node.host.number + 2}"
+            must_reach(outsider, node, 8080)
+            must_reach(outsider, node, 8081, source=other)
+            assert not reaches(outsider, node, 8080, source=other)
+        # A process of the host gets the port of a stopped container.
+        nodes[0].docker("stop", "db")
+        with network_of(nodes[1].host):
+            echo.sockets.append(socket.create_server(("", 8080)))
+        must_reach(outsider, nodes[1], 8080, source=other)
+    for each in nodes:
+        each.docker("swarm", "leave", "--force")
+    nodes[1].docker("rm", "--force", "db", "web")
+    wait_until(lambda: not any("drover_policy" in inside(each, "nft", "list", "tables") for each in nodes), 30)
+
+
+def test_the_rules_outlast_droverd_a_flush_and_a_boot(start_node, echo):
+    nodes = [start_node(number) for number in (1, 2)]
+    form(nodes)
+    one, two = nodes
+    one.docker("network", "create", "app")
+    db = Box.run(two, "db", FROM_API, identity="db.shop").listen(echo, 80)
+    api, web = Box.run(two, "api", identity="api.shop"), Box.run(two, "web")
+
+    def check():
+        api.must_connect(db.address(), 80)
+        assert not web.connects(db.address(), 80)
+
+    inside(two, "nft", "delete", "table", "inet", "drover_policy")
+    wait_until(lambda: "inet drover_policy" in inside(two, "nft", "list", "tables"))
+    check()
+    two.kill_hard()
+    check()
+    inside(two, "nft", "delete", "table", "inet", "drover_policy")
+    web.must_connect(db.address(), 80)
+    inside(two, "nft", "-f", two.state / "policy.nft")  # as drover-policy.service does
+    check()
+    two.start()
+    await_agreement(nodes)
+    Box.run(two, "cache", {"policy.from": "none"})
+    check()
+    assert two.api.get("/info").json()["Swarm"]["Nodes"] == 2 and "failed" not in two.docker("info")
+    tidy(nodes)
+    wait_until(lambda: not any("drover_policy" in inside(each, "nft", "list", "tables") for each in nodes))
+
+
+def test_a_host_outside_a_cluster_starts_no_container_with_a_policy(start_node):
+    done = start_node(1).cli("run", "-d", "-p8080:80", "--label=io.drover.publish.allow=none", "busybox", "true")
+    assert done.returncode != 0 and "swarm init" in done.stderr.decode()
