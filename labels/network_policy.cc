@@ -207,7 +207,8 @@ void readPublishAllow(Reading& reading) {
 
 bool isNetworkPolicyLabel(std::string_view key) {
   constexpr std::string_view start = "io.drover.pol";
-  return equalIgnoringCase(key.substr(0, start.size()), start) || key == publishAllowLabel;
+  return equalIgnoringCase(key.substr(0, start.size()), start) || key == publishAllowLabel ||
+         key.starts_with("io.drover.network.policy");
 }
 
 NetworkDefault networkDefaultOf(const Labels& network) {

@@ -112,12 +112,21 @@ Applier::Applied Applier::apply(const Snapshot& snapshot, base::Time now, bool i
   } catch (const std::runtime_error& error) {
     applied.bridgeError = error.what();
   }
+  // The kernel has the rules, so a full disk must hold back neither a start nor the routing mesh.
+  const auto attempt = [&applied](const std::string& failure, const std::function<void()>& step) {
+    try {
+      step();
+    } catch (const std::runtime_error& error) {
+      applied.warning = failure + ": " + error.what();
+    }
+  };
   std::map<uint16_t, std::string> udpRules = udpRulesOf(publishers);
   // The tables of an earlier droverd have seen the flows that exist.
   if (!holders_ && !present.contains(tables.all.front().name))
     holders_ = std::make_shared<const Holders>();
   if (holders_) {
-    dropStaleFlows(holders, tables, udpRules);
+    attempt("cannot end the flows of removed containers",
+            [&] { dropStaleFlows(holders, tables, udpRules); });
     for (const auto& each : *holders_) {
       if (!holders.contains(each.first)) applied.released.insert(each);
     }
@@ -125,7 +134,8 @@ Applier::Applied Applier::apply(const Snapshot& snapshot, base::Time now, bool i
   holders_ = applied.holders;
   policed_ = tables.policed;
   udpRules_ = std::move(udpRules);
-  save(snapshot, tables);
+  attempt("cannot save the rules, so the next boot starts with older ones",
+          [&] { save(snapshot, tables); });
   return applied;
 }
 

@@ -19,6 +19,7 @@ class Applier {
     Holders released = {};          // the former holders of addresses
     bool watchesListeners = false;  // the rules depend on the processes of the host
     std::string bridgeError = {};   // why traffic on a bridge may miss the rules
+    std::string warning = {};       // what else has failed
   };
   // While the engine is starting, its own listeners would count as processes of the host.
   Applied apply(const Snapshot& snapshot, base::Time now, bool isEngineUp);

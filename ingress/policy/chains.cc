@@ -84,10 +84,10 @@ set refused_udp { type inet_service; COUNTED }
 )";
 
 constexpr const char* connectionChains = R"(chain new_prerouting {
-iifname { HOSTS } accept
+iifname { HOSTS, CLIENTS } accept
 iifname @bridges $ip saddr @hosts$ accept
 icmpv6 type { nd-neighbor-solicit, nd-neighbor-advert, nd-router-solicit, mld-listener-report, mld-listener-done, mld2-listener-report } jump neighbors
-iifname @policed $ip daddr @policed$ $ip daddr != @hosts$ $ip daddr != @vips$ tcp flags & (syn | ack) != syn accept
+iifname @policed $ip daddr @policed$ $ip daddr != @vips$ tcp flags & (syn | ack) != syn accept
 iifname @restricted meta l4proto igmp drop
 iifname @restricted ether daddr & 01:00:00:00:00:00 == 01:00:00:00:00:00 goto denied
 iifname @senders $ip saddr != @overlay$ goto denied
@@ -125,8 +125,13 @@ chain balanced {
 jump check
 goto record
 }
+chain from_nodes {
+ip saddr 169.254.0.0/16 accept
+ip6 saddr fc00::/7 accept
+}
 chain new_input {
 iifname { HOSTS } accept
+iifname CLIENTS jump from_nodes
 $ip daddr @vips$ goto balanced
 tcp dport vmap @input_tcp
 udp dport vmap @input_udp
@@ -142,6 +147,7 @@ accept
 chain new_forward {
 ct status & dnat == 0 accept
 iifname { HOSTS } accept
+iifname CLIENTS jump from_nodes
 ct original $ip daddr @vips$ goto balanced
 meta l4proto tcp ct original proto-dst vmap @forward_tcp
 meta l4proto udp ct original proto-dst vmap @forward_udp
@@ -160,10 +166,10 @@ overlay::RuleTable fixedChains(const std::string& defaultChain) {
                       hookChain("forward", beforeFirewall) + hookChain("input", beforeFirewall) +
                       countingChain("seen", "accept") + countingChain("denied", "drop") +
                       connectionChains;
-  if (!defaultChain.empty()) rules += "$ip daddr @containers$ goto " + defaultChain + "\n";
-  rules = replaced(
-      rules + "}\n", "HOSTS",
-      std::string("\"lo\", \"") + overlay::meshDevice + "\", \"" + overlay::clientDevice + "\"");
+  if (!defaultChain.empty())
+    rules += "iifname != CLIENTS $ip daddr @containers$ goto " + defaultChain + "\n";
+  rules = replaced(rules + "}\n", "HOSTS", std::string("\"lo\", \"") + overlay::meshDevice + '"');
+  rules = replaced(std::move(rules), "CLIENTS", std::string("\"") + overlay::clientDevice + '"');
   rules = replaced(std::move(rules), "DNS", portsText(overlay::nameServerPort));
   rules = replaced(std::move(rules), "METADATA", portsText(overlay::metadataPort));
   overlay::RuleTable table{std::string("inet ") + tableName, forBothFamilies(rules), {}};

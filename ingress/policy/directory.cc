@@ -11,15 +11,19 @@ constexpr const char* sidekicksLabel = "io.drover.task.sidekicks";
 // A clone answers in place of its original, so the rules that name the original apply to it.
 void addOriginals(Snapshot& snapshot, const ingress::ServiceAnswerers& answerers) {
   for (const auto& [original, services] : answerers) {
-    const auto task = std::ranges::find_if(
-        snapshot.workloads,
-        [&id = original](const SharedWorkload& each) { return each->service == id; });
-    if (task == snapshot.workloads.end()) continue;
-    const Selector selector = selectorOf((*task)->subject);
+    SharedWorkload task;  // the original's newest
+    for (const SharedWorkload& each : snapshot.workloads) {
+      if (each->service == original &&
+          (!task || std::pair(each->runs, each->created) > std::pair(task->runs, task->created)))
+        task = each;
+    }
+    if (!task) continue;
+    const Selector selector = selectorOf(task->subject);
     for (SharedWorkload& each : snapshot.workloads) {
       if (!services.contains(each->service) || each->matches(selector)) continue;
       Workload clone = *each;
       clone.selectors.insert(std::ranges::lower_bound(clone.selectors, selector), selector);
+      if (!clone.allow && clone.ports.empty()) clone.allow = task->allow;
       each = std::make_shared<const Workload>(std::move(clone));
     }
   }
@@ -178,7 +182,7 @@ void Directory::addServices(Snapshot& snapshot) const {
   for (const auto& [service, ports] : services.ports) {
     for (const auto& [answerer, share] : ingress::answerersOf(services.answerers, service)) {
       for (const ingress::ServicePort& each : ports) {
-        if (each.port.bits == 32 && share > 0)
+        if (each.port.bits == 32 && (share > 0 || answerer == service))
           snapshot.servicePorts[answerer].push_back(
               {{each.port.protocol, each.port.number}, each.target, {}});
       }

@@ -81,6 +81,7 @@ base::Task<> Enforcer::update() {
     if (hasRules_) co_await run(&Applier::remove);
     hasRules_ = false;
     bridgeFault_.clear();
+    warning_.clear();
     co_return;
   }
   hasRules_ = true;
@@ -97,7 +98,9 @@ base::Task<> Enforcer::update() {
                 [&](const auto& each) { return now >= each.second.second + releasedFor; });
   for (const auto& [address, holder] : applied.released) released_[address] = {holder, now};
   bridgeFault_ = std::move(applied.bridgeError);
-  if (applied.watchesListeners || !bridgeFault_.empty()) controller_.wakeAfter(listenersEvery);
+  warning_ = std::move(applied.warning);
+  if (applied.watchesListeners || !bridgeFault_.empty() || !warning_.empty())
+    controller_.wakeAfter(listenersEvery);
 }
 
 base::Task<> Enforcer::retire() {
@@ -125,6 +128,11 @@ base::Task<bool> Enforcer::settled() {
 std::vector<std::string> Enforcer::warnings() const {
   if (!fault().empty()) return {"network policy is not current on this node: " + fault()};
   if (context_.nodes.clustered() && isOn_) {
+    if (!warning_.empty()) return {"network policy " + warning_};
+    if (isAdopting_ && context_.loop.now() > dataPath_.syncDeadline() + std::chrono::seconds(5))
+      return {
+          "network policy and the routing mesh keep their last rules on this node until its engine "
+          "responds"};
     const std::string why = directory_.isInUse() ? dataPath_.whyNoPolicy() : "";
     if (why.empty()) return {};
     return {"network policy is not enforced on every node, because " + why};

@@ -42,7 +42,7 @@ class Enforcer {
   const std::function<std::set<std::string>()> presentTables_;
   const std::shared_ptr<Applier> applier_;
   bool hasRules_ = false, isAdopting_ = false;
-  std::string fault_, bridgeFault_, logged_;
+  std::string fault_, bridgeFault_, warning_, logged_;
   double updateSeconds_ = 0;
   std::shared_ptr<const Holders> holders_ = std::make_shared<const Holders>();
   std::map<overlay::Address, std::pair<Holder, base::Time>> released_;

@@ -207,11 +207,13 @@ void TableBuilder::addPort(const Port& port, const std::vector<Publisher>& publi
   const bool isServed = hasOwn || std::ranges::any_of(publishers, [](const Publisher& each) {
                           return each.isShared && each.isLive;
                         });
+  const bool isFree =
+      !isServed && !isTaken && std::ranges::none_of(publishers, &Publisher::isLiveHere);
   std::string via, forward, input;
   for (const Publisher& each : publishers) {
     if (each.isLive) via += viaRules(each);
     if (!each.allow || !each.allow->isEnforced()) continue;
-    const bool isLocal = each.isLiveHere || (each.isHere && !isServed && !isTaken);
+    const bool isLocal = each.isLiveHere || (each.isHere && isFree);
     if (!isLocal && (hasOwn || !each.isShared || !each.isLive)) continue;
     std::string rule = "jump " + clientChain(*each.allow) + "\n";
     if (const std::optional<overlay::Address>& address = each.published.address)

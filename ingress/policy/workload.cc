@@ -131,18 +131,25 @@ bool Workload::hasPolicy() const {
 Workload workloadOf(const std::string& id, const cluster::NodeId& host,
                     const catalog::ContainerFacts& facts, const catalog::ContainerFacts& main,
                     const Networks& networks) {
-  const labels::Labels given = requestedIn(facts),
-                       naming = &main == &facts ? given : requestedIn(main);
-  const labels::Identity identity = labels::identityOf(naming);
-  const auto service = naming.find(overlay::serviceLabel);
+  labels::Labels given = requestedIn(facts);
+  const labels::Labels naming = &main == &facts ? given : requestedIn(main);
+  for (const char* key :
+       {labels::policyFromLabel, labels::policyToLabel, labels::policyModeLabel}) {
+    if (const auto ofTask = naming.find(key); ofTask != naming.end()) given.insert(*ofTask);
+  }
+  labels::Identity identity = labels::identityOf(naming);
+  const auto service = naming.find(overlay::serviceLabel),
+             stack = naming.find("com.docker.stack.namespace");
   const bool isTask = service != naming.end();
+  // The name of a clone need not start with its stack's.
+  if (isTask && stack != naming.end()) identity.project = stack->second;
   Workload workload;
   workload.id = id;
   workload.name = catalog::nameAfterMove(facts.names.empty() ? id : facts.names.front());
   workload.subject = identity.fullService().empty()
                          ? "container=" + workload.name
                          : "service=" + identity.service + "." + identity.project;
-  if (!isTask || naming.contains("com.docker.stack.namespace")) workload.project = identity.project;
+  if (!isTask || stack != naming.end()) workload.project = identity.project;
   if (isTask && &main == &facts) workload.service = service->second;
   workload.host = host;
   workload.created = facts.created;
@@ -174,8 +181,9 @@ bool haveSameRules(const Workload& one, const Workload& other) {
   const auto isSame = [](const Endpoint& left, const Endpoint& right) {
     return left.network == right.network && left.address == right.address && left.mac == right.mac;
   };
-  return one.host == other.host && one.runs == other.runs && one.selectors == other.selectors &&
-         one.ports == other.ports && std::ranges::equal(one.endpoints, other.endpoints, isSame);
+  return one.host == other.host && one.subject == other.subject && one.runs == other.runs &&
+         one.selectors == other.selectors && one.ports == other.ports &&
+         std::ranges::equal(one.endpoints, other.endpoints, isSame);
 }
 
 }  // namespace policy

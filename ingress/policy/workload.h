@@ -55,7 +55,7 @@ struct Workload {
 };
 using SharedWorkload = std::shared_ptr<const Workload>;
 
-// `main` has the labels that name its project and service, which for a sidekick are its task's.
+// `main` is `facts`, except for a sidekick, which has its task's name and by default its rules.
 Workload workloadOf(const std::string& id, const cluster::NodeId& host,
                     const catalog::ContainerFacts& facts, const catalog::ContainerFacts& main,
                     const Networks& networks);

@@ -72,10 +72,11 @@ struct NetworkSettings {
                       "that denies by default, such as ufw or firewalld."},
           &NetworkSettings::firewallExceptions);
     visit(Key{.name = "publish_allow",
-              .help = "Subnets of the clients that may use published ports; without any, everyone "
-                      "may. The label io.drover.publish.allow overrides it, and it does not cover "
+              .help = "Subnets of the clients that may use published ports. "
+                      "The label io.drover.publish.allow overrides it, and it does not cover "
                       "the load balancer's entrypoints. Must be the same on every node.",
-              .form = Key::Form::subnet},
+              .form = Key::Form::subnet,
+              .empty = "everyone"},
           &NetworkSettings::publishAllow);
   }
 };

@@ -88,17 +88,45 @@ def test_from_holds_for_each_host_family_and_protocol(cluster, app, echo, home):
 def test_a_virtual_ip_and_a_published_port_are_no_way_around(cluster, app, echo):
     one, two, third = cluster
     one.docker(*SERVICE, "--name=db", "--network=app", "--publish=8080:80", f"--constraint=node.hostname=={two.name}",
-               "--container-label=io.drover.policy.from=container=api 80", "busybox", "sleep", "1d")  # fmt: skip
+               "--container-label=io.drover.policy.from=container=api 80", "--container-label=io.drover.policy.to=none",
+               "busybox", "sleep", "1d")  # fmt: skip
     Box(two, two.direct.docker("ps", "--quiet", "--filter=name=db.1")).listen(echo, 80)
     addresses = json.loads(one.docker("service", "inspect", "--format={{json .Endpoint.VirtualIPs}}", "db"))
     network = one.docker("network", "inspect", "--format={{.Id}}", "app")
     [virtual] = [each["Addr"].split("/")[0] for each in addresses if each["NetworkID"] == network]
     api = Box.run(one, "api")
     denied = [Box.run(one, "far"), Box.run(two, "near"), Box.run(third, "bridged", network="bridge")]
+    await_fast_path(one, two)
     for target, port in [(virtual, 80), *((each.host.address, 8080) for each in cluster)]:
         api.must_connect(target, port)
         assert not any(each.connects(target, port) for each in denied), target
     wait_until(lambda: inside(third, "sh", "-c", f"echo hi | busybox nc -w1 {third.host.address} 8080; :") == "hi\n")
+
+
+def test_a_clone_has_the_rules_and_the_rights_of_its_original(cluster, app):
+    one = cluster[0]
+    for name, rule in (("db", "service=api 80"), ("api", "none")):
+        one.docker(*SERVICE, f"--name=shop_{name}", "--network=app", "--container-label=com.docker.stack.namespace=shop",
+                   f"--container-label=io.drover.policy.from={rule}", "busybox", "httpd", "-f", "-h", "/etc")  # fmt: skip
+    for name in ("db", "api"):
+        drover(one, "service", "clone", f"shop_{name}", f"{name}2")
+    wait_until(lambda: len(one.docker("ps", "--quiet").split()) == 4, 30)
+    task = one.docker("ps", "--quiet", "--filter=name=api2.1")
+    for name in ("shop_db", "db2"):
+        fetch = ("exec", task, "timeout", "2", "wget", "-qO-", f"http://{name}/passwd")
+        wait_until(lambda: one.cli(*fetch).returncode == 0, 20)  # noqa: B023
+
+
+def test_a_port_keeps_its_rule_when_a_clone_without_one_answers(cluster, app, echo):
+    one = cluster[0]
+    for options in (("--name=web", "--publish=8080:80", f"--container-label=io.drover.publish.allow={ADDRESSES[4]}"),
+                    ("--name=next", "--label=io.drover.clone-of=web")):  # fmt: skip
+        one.docker(*SERVICE, *options, f"--constraint=node.hostname=={one.name}", "busybox", "sleep", "1d")
+    Box(one, one.direct.docker("ps", "--quiet", "--filter=name=next.1"), "bridge").listen(echo, 80)
+    drover(one, "service", "route", "web", "next")
+    with Outsider(one.host) as outsider:
+        must_reach(outsider, one, 8080)
+        assert not reaches(outsider, one, 8080, source=f"203.0.113.{4 * one.host.number + 2}")
 
 
 def test_to_covers_containers_hosts_and_the_internet(cluster, app, echo):

@@ -1,6 +1,7 @@
 """Network policy on nodes that have other settings, restart, or are in no cluster."""
 
 import contextlib
+import re
 import socket
 
 import pytest
@@ -13,6 +14,7 @@ from harness.outside import ADDRESSES, Outsider
 from harness.spanning import inside, tidy
 
 FROM_API = {"policy.from": "service=api 80"}
+TO_CLIENT_TUNNEL = r"dnat to 169\.254\.(\d\d|1[0-2]\d)\."
 
 
 @pytest.fixture
@@ -44,6 +46,22 @@ def test_the_setting_is_the_default_of_published_ports(start_node, echo):
     wait_until(lambda: not any("drover_policy" in inside(each, "nft", "list", "tables") for each in nodes), 30)
 
 
+def test_a_node_without_droverd_forwards_no_client_past_a_new_rule(start_node, echo):
+    nodes = [start_node(number) for number in (1, 2, 3)]
+    form(nodes)
+    entry, home, _ = nodes
+    Box.run(home, "db", network="bridge", ports=[8080]).listen(echo, 80)
+    with Outsider(entry.host) as outsider:
+        other = f"203.0.113.{4 * entry.host.number + 2}"
+        must_reach(outsider, entry, 8080, source=other)
+        wait_until(lambda: re.search(TO_CLIENT_TUNNEL, inside(entry, "nft", "list", "table", "ip", "drover")))
+        entry.kill_hard()
+        home.docker("rm", "--force", "db")
+        Box.run(home, "db", {"publish.allow": ADDRESSES[4]}, "bridge", ports=[8080]).listen(echo, 80)
+        must_reach(outsider, entry, 8080)
+        assert not reaches(outsider, entry, 8080, source=other)
+
+
 def test_the_rules_outlast_droverd_a_flush_and_a_boot(start_node, echo):
     nodes = [start_node(number) for number in (1, 2)]
     form(nodes)
@@ -70,6 +88,10 @@ def test_the_rules_outlast_droverd_a_flush_and_a_boot(start_node, echo):
     Box.run(two, "cache", {"policy.from": "none"})
     check()
     assert two.api.get("/info").json()["Swarm"]["Nodes"] == 2 and "failed" not in two.docker("info")
+    (two.state / "policy.nft.new").mkdir()  # makes the write fail, as a full disk does
+    Box.run(two, "queue", {"policy.from": "none"}, ports=[8080])
+    assert "cannot save the rules" in str(two.api.get("/info").json()["Warnings"])
+    (two.state / "policy.nft.new").rmdir()
     tidy(nodes)
     wait_until(lambda: not any("drover_policy" in inside(each, "nft", "list", "tables") for each in nodes))
 

@@ -122,6 +122,7 @@ network_encryption: off
 wireguard_port: 51820
 vxlan_port: 4790
 firewall_exceptions: off
+publish_allow: [192.0.2.0/24, 2001:db8::/32]
 name_servers: [10.0.0.53, "10.0.0.54:5353"]
 balance_entries: web=81, db=5432/tcp
 balance_nodes: role=edge
@@ -269,6 +270,7 @@ dns_fast_path: off
   want.keepManual = 3h;
   want.minFree = 5;
   want.restic = "/opt/restic";
+  want.publishAllow = {"192.0.2.0/24", "2001:db8::/32"};
   proxy::Config::fields([&](const base::SettingKey& key, auto member) {
     cr_expect(config.*member == want.*member, "%s", std::string(key.name).c_str());
     cr_expect(config.*member != Config().*member, "%s is not tried", std::string(key.name).c_str());

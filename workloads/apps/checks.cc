@@ -37,7 +37,8 @@ bool watchesEngine(const std::string& text) {
 }
 
 // A deploy does not change a network that exists.
-void checkNetworkPolicy(const Site& site, const std::string& name, const std::string& request) {
+void checkNetworkPolicy(const Site& site, const std::string& name, const std::string& request,
+                        Plan& plan) {
   const auto policyOf = [](std::map<std::string, std::string> given) {
     std::erase_if(given,
                   [](const auto& each) { return !labels::isNetworkPolicyLabel(each.first); });
@@ -47,6 +48,9 @@ void checkNetworkPolicy(const Site& site, const std::string& name, const std::st
   const overlay::Network* present = site.overlay.networks.find(name);
   std::string why = present ? "" : site.overlay.service.whyPolicyIsRefused(wanted);
   // A rollback to a revision without a policy must stay possible.
+  if (present && policyOf(wanted.labels).empty() && !policyOf(present->labels).empty())
+    plan.warnings.push_back("network " + name +
+                            " exists, so it keeps its policy; give the network a new name");
   if (present && !policyOf(wanted.labels).empty() &&
       policyOf(present->labels) != policyOf(wanted.labels))
     why = "it exists, so its io.drover.policy labels cannot change; give the network a new name";
@@ -161,7 +165,8 @@ base::Task<> Checks::check(const StackSpecs& wanted, const StackSpecs& live, boo
   if (!wanted.networks.empty() && !site_.overlay.isOn)
     throw base::ApiError(400, "a stack's networks require the setting overlay_networks");
   checkData(wanted, live);
-  for (const auto& [name, request] : wanted.networks) checkNetworkPolicy(site_, name, request);
+  for (const auto& [name, request] : wanted.networks)
+    checkNetworkPolicy(site_, name, request, plan);
   refuseIneffectiveProtection(wanted, live);
   const catalog::Context& context = site_.context;
   const ClusterContainers containers{context.nodes, context.index, context.records};

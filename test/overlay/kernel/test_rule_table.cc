@@ -30,6 +30,16 @@ Test(rule_table, a_rewrite_deletes_only_the_chains_that_are_gone) {
   const RuleTable table{"inet t", "set s { type ifname; }\nchain c {\n}\n", {{"s", {"a"}}}};
   cr_expect_eq(rewriteOf(table, {"c", "gone"}),
                "flush table inet t\ntable inet t {\n" + table.rules +
-                   "}\ndelete chain inet t gone\nflush set inet t s\nadd element inet t s { a }\n");
+                   "}\nflush set inet t s\ndelete chain inet t gone\nadd element inet t s { a }\n");
   cr_expect_eq(rewriteOf(table, {}), replacementBy(table));
+}
+
+Test(rule_table, a_part_is_added_before_its_elements_and_deleted_after_them) {
+  const RuleTable before{
+      "inet t", "", {{"m", {"1 : jump a"}}}, {{"chain a", "drop\n"}, {"set s", ""}}};
+  const RuleTable now{"inet t", "", {{"m", {"1 : jump b"}}}, {{"chain b", "drop\n"}}};
+  cr_expect(elementChanges(now, before) ==
+            "table inet t {\nchain b {\ndrop\n}\n}\ndelete element inet t m { 1 : jump a }\n"
+            "add element inet t m { 1 : jump b }\nflush chain inet t a\ndelete chain inet t a\n"
+            "delete set inet t s\n");
 }

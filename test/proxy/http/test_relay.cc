@@ -189,7 +189,7 @@ Test(relay, a_question_is_asked_again_when_an_idle_connection_turns_out_to_be_cl
 }
 
 Test(relay, a_command_is_not_given_twice) {
-  const std::string start = "POST /containers/c/start HTTP/1.1\r\nHost: d\r\n";
+  const std::string start = "POST /containers/c/unpause HTTP/1.1\r\nHost: d\r\n";
   for (std::string rest : {sized("{}"), sized(""), chunked + last}) {
     plays("POST",
           {says(get), hears(hi), says(start + rest), hearsAnswer(503, ""), ends(), hearsEnd()},
@@ -198,7 +198,7 @@ Test(relay, a_command_is_not_given_twice) {
 }
 
 Test(relay, an_idle_connection_that_closes_is_forgotten) {
-  const std::string start = "POST /containers/c/start HTTP/1.1\r\nHost: d\r\n" + sized("");
+  const std::string start = "POST /containers/c/unpause HTTP/1.1\r\nHost: d\r\n" + sized("");
   Cue closed, closedForTalking;
   plays(
       "closed",

@@ -159,7 +159,7 @@ EngineRequest forEngine(docker::CreateRequest request, const EngineEdits& edits)
   if (edits.joinsPorts) request.joinPorts();
   if (!edits.hostname.empty()) request.setHostname(edits.hostname);
   if (edits.checkedByNodes) request.dropHealthcheck();
-  docker::markRequestedLabels(request);
+  if (edits.marksLabels) docker::markRequestedLabels(request);
   std::string body = request.body();
   return {std::move(request), std::move(body)};
 }

@@ -60,6 +60,7 @@ struct EngineEdits {
   std::string publishAddress;   // of ports that name none; empty: any
   bool checkedByNodes = false;  // and so not by the engine
   bool joinsPorts = false;      // see docker/joined_ports.h
+  bool marksLabels = false;     // see docker/requested_labels.h
 };
 EngineEdits editsFor(const CreateOrder& order, std::string publishAddress);
 

@@ -169,6 +169,7 @@ base::Task<CreateAttempt> LocalCreate::create(const CreateOrder& order) {
   }
   EngineEdits edits = editsFor(order, std::move(admission.publishAddress));
   edits.joinsPorts = admission.joinsPorts;
+  edits.marksLabels = true;
   try {
     made.reply = co_await byEngine(order, std::move(edits), std::move(trusted));
   } catch (const base::Unreachable& fault) {
