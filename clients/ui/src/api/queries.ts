@@ -11,6 +11,7 @@ import type {
   Balancer,
   ContainerStats,
   NodeStats,
+  Policy,
   Pool,
   RouteStats,
   Stats,
@@ -131,6 +132,12 @@ export function useDataInventory(): UseQueryResult<VolumeStatus[]> {
 
 export function useRoutes(): UseQueryResult<Balancer> {
   return useClusterRead("service", "/drover/balance", { every: 10 });
+}
+
+export function usePolicy(project: string): UseQueryResult<Policy> {
+  return useClusterRead("service", `/drover/policy?since=24h&project=${encodeURIComponent(project)}`, {
+    every: 10,
+  });
 }
 
 export function useAlerts(): UseQueryResult<AlertList> {

@@ -1,13 +1,13 @@
-// The graph of a stack. Its edges are configuration, not observed traffic.
+// The graph of a stack. Its edges are configuration, and the connections that network policy has recorded.
 
-import type { Route } from "../api/drover";
+import type { Policy, Route } from "../api/drover";
 import { count } from "./format";
 import type { Member } from "./stacks";
 import { routeId, routeState, type State } from "./states";
 
 export interface Vertex {
   id: string;
-  kind: "route" | "port" | "service" | "network" | "volume";
+  kind: "route" | "port" | "service" | "network" | "volume" | "peer";
   name: string;
   detail: string;
   state?: State;
@@ -19,6 +19,9 @@ export interface Edge {
   to: string;
   /** The route whose request rate labels the edge. */
   route?: string;
+  /** The ports that network policy allows, and those at which it has denied a connection. */
+  allowed?: string[];
+  denied?: string[];
 }
 
 export interface Topology {
@@ -26,7 +29,44 @@ export interface Topology {
   edges: Edge[];
 }
 
-export function topologyOf(members: Member[], routes: Route[]): Topology {
+interface Connection {
+  from: string;
+  to: string;
+  ports: string;
+  verdict: "allowed" | "denied";
+}
+
+/** Both ends are peers as in the labels. A connection that only one of two rules allows is left out. */
+export function connectionsOf({ Rules, Flows }: Policy): Connection[] {
+  const admits = (subject: string, direction: string, peer: string) => {
+    const rules = Rules.filter(
+      (each) => each.Subject === subject && each.Direction === direction && each.Mode === "enforce",
+    );
+    const names = (each: (typeof rules)[number]) =>
+      /(^|[\s,])all\b/.test(each.Value) || each.Peers.some(({ Name }) => Name === peer);
+    return rules.length === 0 || rules.some(names);
+  };
+  const named = Rules.flatMap(({ Subject, Direction, Peers }) =>
+    Peers.map(({ Name, Ports }): Connection => {
+      const [from, to] = Direction === "to" ? [Subject, Name] : [Name, Subject];
+      return { from, to, ports: Ports, verdict: "allowed" };
+    }),
+  ).filter(({ from, to }) => admits(from, "to", to) && admits(to, "from", from));
+  const recorded = Flows.map((each): Connection => ({
+    from: each.Source,
+    to: each.Publisher || each.Destination,
+    ports: each.Port,
+    verdict: each.Verdict === "denied" ? "denied" : "allowed",
+  }));
+  return [...named, ...recorded].filter(({ from, to }) => from !== to);
+}
+
+export function edgeText({ allowed, denied }: Edge): string {
+  const list = (ports: string[]) => ports.slice(0, 2).join(", ") + (ports.length > 2 ? ", …" : "");
+  return [allowed && list(allowed), denied && `denied ${list(denied)}`].filter(Boolean).join("; ");
+}
+
+export function topologyOf(members: Member[], routes: Route[], project = "", policy?: Policy): Topology {
   const vertices = new Map<string, Vertex>();
   const edges = new Map<string, Edge>();
   const add = (vertex: Omit<Vertex, "id">) => {
@@ -79,6 +119,20 @@ export function topologyOf(members: Member[], routes: Route[]): Topology {
           connect(id, add({ kind: "volume", name: Name, detail: "Volume", link: link("volumes", Name) }));
       }
     }
+  }
+  const vertexOf = (peer: string) => {
+    const name = peer.replace(/^\w+=/, "");
+    const isOwn = peer.startsWith("service=") && name.endsWith(`.${project}`);
+    const short = name.slice(0, -project.length - 1);
+    const own = [`service/${short}`, `service/${project}_${short}`].find((id) => isOwn && vertices.has(id));
+    return own ?? add({ kind: "peer", name, detail: "Outside the stack" });
+  };
+  // A port scan must not fill the page.
+  for (const each of policy ? connectionsOf(policy).slice(0, 100) : []) {
+    const [from, to] = [vertexOf(each.from), vertexOf(each.to)];
+    const edge = edges.get(`${from} ${to}`) ?? { from, to };
+    edge[each.verdict] = [...new Set([...(edge[each.verdict] ?? []), each.ports || "all ports"])];
+    edges.set(`${from} ${to}`, edge);
   }
   const byKey = <T>(map: Map<string, T>) =>
     [...map].sort(([a], [b]) => (a < b ? -1 : 1)).map(([, value]) => value);

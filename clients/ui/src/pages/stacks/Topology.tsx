@@ -1,16 +1,23 @@
 import dagre from "@dagrejs/dagre";
-import { Boxes, Database, Network, Plug, Signpost } from "lucide-react";
+import { Boxes, Database, Globe, Network, Plug, Signpost } from "lucide-react";
 import { useMemo, type ReactElement } from "react";
 import { Link } from "wouter";
-import { useRoutes, useUsage } from "../../api/queries";
+import { usePolicy, useRoutes, useUsage } from "../../api/queries";
 import { Shape } from "../../components/Status";
 import { rate } from "../../model/format";
 import { membersOf, type Stack } from "../../model/stacks";
-import { topologyOf, type Vertex } from "../../model/topology";
+import { edgeText, topologyOf, type Vertex } from "../../model/topology";
 import "../../styles/topology.css";
 
 const box = { width: 184, height: 52 };
-const icons = { route: Signpost, port: Plug, service: Boxes, network: Network, volume: Database };
+const icons = {
+  route: Signpost,
+  port: Plug,
+  service: Boxes,
+  network: Network,
+  volume: Database,
+  peer: Globe,
+};
 
 interface Layout {
   width: number;
@@ -71,7 +78,12 @@ function Box({ vertex, x, y }: { vertex: Vertex; x: number; y: number }): ReactE
 }
 
 export default function Topology({ stack }: { stack: Stack }): ReactElement {
-  const { vertices, edges } = topologyOf(membersOf(stack), useRoutes().data?.Routes ?? []);
+  const { vertices, edges } = topologyOf(
+    membersOf(stack),
+    useRoutes().data?.Routes ?? [],
+    stack.name,
+    usePolicy(stack.name).data,
+  );
   const usage = useUsage().routes;
   // The layout changes only with the structure.
   const structure = JSON.stringify([
@@ -84,20 +96,40 @@ export default function Topology({ stack }: { stack: Stack }): ReactElement {
     <div className="topology" tabIndex={0} role="group" aria-label={`Topology of ${stack.name}`}>
       <div style={{ width, height }}>
         <svg width={width} height={height} aria-hidden>
-          {edges.map(({ from, to, route }) => {
+          <marker
+            id="arrow"
+            viewBox="0 0 8 8"
+            refX="8"
+            refY="4"
+            markerWidth="6"
+            markerHeight="6"
+            orient="auto"
+          >
+            <path d="M1 1L7 4L1 7" />
+          </marker>
+          {edges.map((edge) => {
+            const { from, to, route, allowed, denied } = edge;
+            const side = placeOf(from).x <= placeOf(to).x ? box.width / 2 : -box.width / 2;
+            const verdict = denied ? "denied" : allowed && "allowed";
             const [x1, y1, x2, y2] = [
-              placeOf(from).x + box.width / 2,
+              placeOf(from).x + side,
               placeOf(from).y,
-              placeOf(to).x - box.width / 2,
+              placeOf(to).x - side,
               placeOf(to).y,
             ];
             const [middle, requests] = [(x1 + x2) / 2, usage.get(route ?? "")?.Requests];
             return (
-              <g key={`${from} ${to}`}>
+              <g key={`${from} ${to}`} className={verdict}>
                 <path
                   className={requests ? "busy" : undefined}
                   d={`M${x1} ${y1}C${middle} ${y1} ${middle} ${y2} ${x2} ${y2}`}
+                  markerEnd={verdict && "url(#arrow)"}
                 />
+                {verdict && (
+                  <text x={middle} y={(y1 + y2) / 2 + (side > 0 ? -7 : 16)}>
+                    {edgeText(edge)}
+                  </text>
+                )}
                 {requests !== undefined && (
                   <text x={middle} y={(y1 + y2) / 2 - 7}>
                     {rate(requests)}
