@@ -12,7 +12,7 @@
 namespace policy {
 namespace {
 
-constexpr std::string_view savedHeaderStart = "# containers:";
+constexpr std::string_view savedHeaderStart = "# containers:", savedNetworkStart = "# network ";
 
 std::map<uint16_t, std::string> udpRulesOf(const Publishers& publishers) {
   std::map<uint16_t, std::string> rules;
@@ -28,25 +28,31 @@ std::map<uint16_t, std::string> udpRulesOf(const Publishers& publishers) {
 }  // namespace
 
 // The engine's listener for a container that starts precedes the container's record by a moment.
+// One that is there before the start is another process, and the start will fail.
 std::set<Port> Applier::takenPorts(const Publishers& publishers, base::Time now, bool isEngineUp,
                                    Applied& applied) {
   constexpr std::chrono::seconds takenAfter(2);
   std::optional<ingress::HostPorts> listeners;
   std::map<Port, base::Time> since;
-  std::set<Port> taken;
+  std::set<Port> taken, live;
   for (const auto& [port, all] : publishers) {
-    if (std::ranges::any_of(all, &Publisher::isLiveHere) ||
+    const bool starts = std::ranges::any_of(all, &Publisher::isLiveHere);
+    if (starts) live.insert(port);
+    if (std::ranges::any_of(all, &Publisher::runsHere) ||
         std::ranges::none_of(all, [](const Publisher& each) { return each.isHere && each.allow; }))
       continue;
     applied.watchesListeners = true;
     if (!listeners) listeners = kernel_.listeners();
     const auto known = listenedSince_.find(port);
-    const bool wasTaken = known != listenedSince_.end() && now >= known->second + takenAfter;
+    const bool isKnown = known != listenedSince_.end();
+    if (starts && !isKnown && livePorts_.contains(port)) continue;
+    const bool wasTaken = starts || (isKnown && now >= known->second + takenAfter);
     if (!listeners->contains({port.protocol, port.number}) || (!isEngineUp && !wasTaken)) continue;
-    since[port] = known == listenedSince_.end() ? now : known->second;
+    since[port] = isKnown ? known->second : now;
     if (wasTaken) taken.insert(port);
   }
   listenedSince_ = std::move(since);
+  livePorts_ = std::move(live);
   return taken;
 }
 
@@ -77,10 +83,21 @@ void Applier::dropStaleFlows(const Holders& holders, const Tables& tables,
 
 void Applier::save(const Snapshot& snapshot, const Tables& tables) {
   std::string text(savedHeaderStart);
+  std::set<std::string> networks;
   for (const SharedWorkload& each : snapshot.workloads) {
     const bool isRestricted =
         each->hasPolicy() || each->allow || (snapshot.defaultAllow && !each->ports.empty());
     if (each->host == snapshot.self && isRestricted) text.append(" ").append(each->id);
+    if (each->host != snapshot.self || !each->hasPolicy()) continue;
+    for (const Endpoint& endpoint : each->endpoints) networks.insert(endpoint.network);
+  }
+  for (const auto& [id, network] : snapshot.networks) {
+    if (networks.contains(id))
+      text.append("\n")
+          .append(savedNetworkStart)
+          .append(id)
+          .append(" ")
+          .append(overlay::encode(*network));
   }
   if (isSaved_ && text == savedHeader_) return;
   savedHeader_ = text;
@@ -155,13 +172,21 @@ bool Applier::hasSaved() const {
   return std::filesystem::exists(file_, ignored);
 }
 
-std::vector<std::string> Applier::savedContainers() const {
-  std::string header;
+Applier::Saved Applier::saved() const {
+  Saved found;
   std::ifstream file(file_);
-  std::getline(file, header);
-  if (!header.starts_with(savedHeaderStart)) return {};
-  std::istringstream words(header.substr(savedHeaderStart.size()));
-  return {std::istream_iterator<std::string>(words), {}};
+  for (std::string line; std::getline(file, line) && line.starts_with('#');) {
+    if (line.starts_with(savedHeaderStart)) {
+      std::istringstream words(line.substr(savedHeaderStart.size()));
+      found.containers.assign(std::istream_iterator<std::string>(words), {});
+    } else if (line.starts_with(savedNetworkStart)) {
+      line.erase(0, savedNetworkStart.size());
+      const std::string id = line.substr(0, line.find(' '));
+      if (const auto network = overlay::decodeNetwork(id, line.substr(id.size())))
+        found.networks[id] = std::make_shared<const Network>(*network);
+    }
+  }
+  return found;
 }
 
 }  // namespace policy

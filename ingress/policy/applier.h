@@ -27,8 +27,12 @@ class Applier {
   void keepSaved();
   void remove();
   bool hasSaved() const;
-  // Returns the IDs of this node's containers that the saved tables protect.
-  std::vector<std::string> savedContainers() const;
+  // What the saved tables protect on this node.
+  struct Saved {
+    std::vector<std::string> containers;  // their IDs
+    Networks networks;
+  };
+  Saved saved() const;
 
  private:
   std::set<Port> takenPorts(const Publishers& publishers, base::Time now, bool isEngineUp,
@@ -44,6 +48,7 @@ class Applier {
   std::set<unsigned> filtered_;
   std::map<Port, base::Time> listenedSince_;
   // These are of the last snapshot.
+  std::set<Port> livePorts_;
   std::shared_ptr<const Holders> holders_;
   std::set<std::string> policed_;
   std::map<uint16_t, std::string> udpRules_;

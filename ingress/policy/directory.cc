@@ -87,7 +87,8 @@ void Directory::networkChanged(const overlay::Network& network, bool isGone) {
   networks_.erase(network.id);
   if (!isGone) networks_[network.id] = std::make_shared<const Network>(network);
   setLabeled(network.id, !isGone && !overlay::policyLabelIn(network.labels).empty());
-  if (!isInUse()) return;
+  if (!isGone && former_.erase(network.id) > 0) changed_();
+  if (!isInUse()) return workloads_.clear();
   if (!isKept) {
     updateAll([&network](const Entry& each) {
       return std::ranges::count(each.second.endpoints, network.name, &catalog::Endpoint::network) >
@@ -111,8 +112,14 @@ SharedWorkload Directory::workloadFor(const Entry& entry) const {
   const bool isSidekick =
       task && !facts->names.empty() && facts->names.front().starts_with(*task + ".");
   const Entry* main = isSidekick ? context_.index.find(*task).entry : nullptr;
-  return std::make_shared<const Workload>(
-      workloadOf(entry.first, entry.second.owner, *facts, main ? main->second : *facts, networks_));
+  Networks withFormer;
+  if (!former_.empty() && entry.second.owner == context_.nodes.self()) {
+    withFormer = former_;
+    withFormer.insert(networks_.begin(), networks_.end());
+  }
+  return std::make_shared<const Workload>(workloadOf(entry.first, entry.second.owner, *facts,
+                                                     main ? main->second : *facts,
+                                                     withFormer.empty() ? networks_ : withFormer));
 }
 
 void Directory::update(const std::string& id) {
@@ -196,6 +203,9 @@ Snapshot Directory::snapshot() const {
   Snapshot snapshot;
   snapshot.self = context_.nodes.self();
   snapshot.networks = networks_;
+  for (const auto& each : former_) {
+    if (policed_.contains(each.first)) snapshot.networks.insert(each);
+  }
   snapshot.defaultAllow = defaultAllow_;
   snapshot.workloads.reserve(workloads_.size());
   for (const auto& [id, each] : workloads_) snapshot.workloads.push_back(each);

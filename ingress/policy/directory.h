@@ -17,7 +17,10 @@ class Directory {
             std::function<void()> changed);
 
   // Whether a container, a network or the settings have a policy.
-  bool isInUse() const { return defaultAllow_ || !labeled_.empty(); }
+  bool isInUse() const { return defaultAllow_ || !labeled_.empty() || !former_.empty(); }
+  // These networks keep their rules on this node if the cluster does not have them, as after the
+  // node has left one and entered another.
+  void setFormerNetworks(Networks networks) { former_ = std::move(networks); }
   Snapshot snapshot() const;
   // Returns nullptr for an unknown container, and while no policy is in use.
   SharedWorkload find(const std::string& id) const;
@@ -52,7 +55,7 @@ class Directory {
   const std::function<void()> changed_;
   const SharedRule defaultAllow_;
   std::set<std::string> labeled_;  // the IDs of containers and networks
-  Networks networks_;
+  Networks networks_, former_;
   std::map<std::string, SharedWorkload> workloads_;
   std::map<std::string, size_t> policed_;  // by network, the endpoints of workloads with a policy
   std::map<std::string, Expected> expected_;

@@ -7,7 +7,7 @@
 
 namespace policy {
 
-Enforcer::Enforcer(catalog::Context& context, overlay::Module& overlay, const Directory& directory,
+Enforcer::Enforcer(catalog::Context& context, overlay::Module& overlay, Directory& directory,
                    const Kernel& kernel, const std::string& stateDir)
     : context_(context),
       dataPath_(overlay.dataPath),
@@ -21,6 +21,7 @@ Enforcer::Enforcer(catalog::Context& context, overlay::Module& overlay, const Di
                   [this] { return reconcile(); }),
       tableCheck_(context, {.name = "network-policy-tables", .runsOn = catalog::RunsOn::demand},
                   [this] { return checkTables(); }) {
+  directory.setFormerNetworks(applier_->saved().networks);
   // Outside of a cluster, nothing else starts the first pass.
   if (hasRules_ || directory.isInUse()) controller_.wakeAfter(std::chrono::seconds(1));
   overlay.dataPath.onTableChange([this] {
@@ -77,6 +78,10 @@ base::Task<> Enforcer::update() {
     controller_.wakeAfter(dataPath_.isSynced() ? listenersEvery : adoptEvery);
     co_return co_await run(&Applier::keepSaved);
   }
+  if (std::ranges::any_of(*holders_,
+                          [](const auto& each) { return each.second.workload->isAudited; }))
+    co_await beforeUpdate_();
+  if (!context_.nodes.clustered()) co_return;
   if (!directory_.isInUse()) {
     if (hasRules_) co_await run(&Applier::remove);
     hasRules_ = false;
@@ -107,7 +112,9 @@ base::Task<> Enforcer::retire() {
   constexpr std::chrono::seconds checkEvery(10);
   // The rules must also outlast the first moments in the next cluster.
   isAdopting_ = true;
-  for (const std::string& id : applier_->savedContainers()) {
+  const Applier::Saved saved = applier_->saved();
+  directory_.setFormerNetworks(saved.networks);
+  for (const std::string& id : saved.containers) {
     const catalog::NodeReply found =
         co_await context_.nodeClient.inspect(catalog::NodeClient::here(), id);
     if (found.status == 404) continue;
@@ -115,6 +122,7 @@ base::Task<> Enforcer::retire() {
     co_return co_await run(&Applier::keepSaved);
   }
   co_await run(&Applier::remove);
+  directory_.setFormerNetworks({});
   hasRules_ = isAdopting_ = false;
 }
 

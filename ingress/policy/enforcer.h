@@ -11,10 +11,12 @@ namespace policy {
 class Enforcer {
  public:
   // All must outlive it.
-  Enforcer(catalog::Context& context, overlay::Module& overlay, const Directory& directory,
+  Enforcer(catalog::Context& context, overlay::Module& overlay, Directory& directory,
            const Kernel& kernel, const std::string& stateDir);
 
   void changed() { controller_.wake(); }
+  // Awaited before an address can change its holder, while a container is audited.
+  void beforeUpdates(std::function<base::Task<>()> work) { beforeUpdate_ = std::move(work); }
   // Waits for a pass that covers all changes so far. Returns whether the kernel has its result.
   base::Task<bool> settled();
   // Whether the kernel has rules of this or an earlier droverd.
@@ -37,12 +39,13 @@ class Enforcer {
 
   catalog::Context& context_;
   const overlay::DataPath& dataPath_;
-  const Directory& directory_;
+  Directory& directory_;
   const bool isOn_;
   const std::function<std::set<std::string>()> presentTables_;
   const std::shared_ptr<Applier> applier_;
   bool hasRules_ = false, isAdopting_ = false;
   std::string fault_, bridgeFault_, warning_, logged_;
+  std::function<base::Task<>()> beforeUpdate_;
   double updateSeconds_ = 0;
   std::shared_ptr<const Holders> holders_ = std::make_shared<const Holders>();
   std::map<overlay::Address, std::pair<Holder, base::Time>> released_;

@@ -160,7 +160,8 @@ api::Explanation explainConnection(const Snapshot& snapshot, const std::string& 
   const Publisher* publisher = nullptr;
   api::Finding path{"path", "ok", "", "the destination is outside of the overlay networks", ""};
   if (sender && receiver) {
-    const auto [own, other] = sharedEndpoints(ends);
+    auto [own, other] = sharedEndpoints(ends);
+    if (other && !snapshot.networks.contains(other->network)) other = nullptr;
     endpoint = other;
     if (own) ends.source.address = own->address;
     if (other) ends.destination.address = other->address;

@@ -96,6 +96,7 @@ Module::Module(catalog::Context& context, overlay::Module& overlay, ingress::Mod
       recorder(c, directory, enforcer, kernel, stateDir),
       gate(c, overlay, directory, enforcer) {
   overlay.dataPath.setPolicyTest(std::bind_front(&Directory::hasPolicyOn, &directory));
+  enforcer.beforeUpdates(std::bind_front(&Recorder::catchUp, &recorder));
   // No node forwards a port or a virtual IP before it has the rules of the target.
   ingress.ports.setGuard([this] {
     directory.comparePorts();

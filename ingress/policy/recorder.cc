@@ -156,9 +156,13 @@ base::Task<> Recorder::save() {
   co_await base::runOffLoop(context_.loop, std::move(work));
 }
 
-base::Task<FlowList> Recorder::flows() {
+base::Task<> Recorder::catchUp() {
   controller_.wake();
-  co_await controller_.settled();
+  return controller_.settled();
+}
+
+base::Task<FlowList> Recorder::flows() {
+  co_await catchUp();
   log_.expire(base::unixTime());
   co_return log_.list();
 }

@@ -16,6 +16,8 @@ class Recorder {
 
   // The directory has changed.
   void changed();
+  // Reads the counters now.
+  base::Task<> catchUp();
   // Includes what the kernel has counted by now.
   base::Task<FlowList> flows();
 

@@ -36,6 +36,8 @@ void addPublisher(const Snapshot& snapshot, const Workload& workload, const Publ
     known->isLive = isLive;
   }
   const bool isHere = !isOfService && workload.host == snapshot.self;
+  if (isLive && !isOfService) known->hosts.insert(workload.host);
+  known->runsHere = known->runsHere || (isHere && workload.runs);
   known->isHere = known->isHere || isHere;
   known->isLiveHere = known->isLiveHere || (isHere && isLive);
 }

@@ -44,6 +44,8 @@ struct Publisher {
   bool isShared = false;  // every node serves the port
   bool isLive = false;
   bool isHere = false, isLiveHere = false;  // this node's engine has the port for one of them
+  bool runsHere = false;                    // unlike `isLiveHere`, not only about to start
+  std::set<cluster::NodeId> hosts;          // whose engines have it now
 };
 using Publishers = std::map<Port, std::vector<Publisher>>;
 // Valid as long as the snapshot's workloads.

@@ -61,6 +61,8 @@ class TableBuilder {
   std::string clientChain(const Rule& rule);
   std::string chainWith(const std::string& rules);
   std::string viaRules(const Publisher& publisher);
+  std::string exceptOthers(const std::string& rules, const Publisher& publisher,
+                           const std::vector<Publisher>& all);
   void addNetwork(const Network& network, const Use& use);
 
   const Snapshot& snapshot_;
@@ -198,6 +200,31 @@ std::string TableBuilder::viaRules(const Publisher& publisher) {
   return rules;
 }
 
+// Returns the rules without the addresses at which another application has the same port.
+std::string TableBuilder::exceptOthers(const std::string& rules, const Publisher& publisher,
+                                       const std::vector<Publisher>& all) {
+  if (rules.empty() || !publisher.isShared) return rules;
+  std::set<overlay::Address> addresses;
+  for (const Publisher& other : all) {
+    if (other.workload->subject == publisher.workload->subject) continue;
+    for (const cluster::NodeId& host : other.hosts) {
+      const auto ofHost = snapshot_.nodeAddresses.find(host);
+      if (publisher.hosts.contains(host) || ofHost == snapshot_.nodeAddresses.end()) continue;
+      for (const overlay::Address& each : ofHost->second) {
+        if (other.published.address.value_or(each) == each) addresses.insert(each);
+      }
+    }
+  }
+  std::string exceptions;
+  for (const overlay::Address& each : addresses)
+    exceptions.append("ct original ")
+        .append(ipOf(each.bits))
+        .append(" daddr ")
+        .append(each.text())
+        .append(" return\n");
+  return exceptions.empty() ? rules : "jump " + chainWith(exceptions + rules) + "\n";
+}
+
 // A node leaves a port to its own container, even if it could forward it to another service. A
 // stopped container keeps its rule, because the engine can start it at any time.
 void TableBuilder::addPort(const Port& port, const std::vector<Publisher>& publishers,
@@ -211,7 +238,8 @@ void TableBuilder::addPort(const Port& port, const std::vector<Publisher>& publi
       !isServed && !isTaken && std::ranges::none_of(publishers, &Publisher::isLiveHere);
   std::string via, forward, input;
   for (const Publisher& each : publishers) {
-    if (each.isLive) via += viaRules(each);
+    if (each.isLive && !(isTaken && each.hosts.size() == 1 && each.isLiveHere))
+      via += exceptOthers(viaRules(each), each, publishers);
     if (!each.allow || !each.allow->isEnforced()) continue;
     const bool isLocal = each.isLiveHere || (each.isHere && isFree);
     if (!isLocal && (hasOwn || !each.isShared || !each.isLive)) continue;
@@ -219,7 +247,7 @@ void TableBuilder::addPort(const Port& port, const std::vector<Publisher>& publi
     if (const std::optional<overlay::Address>& address = each.published.address)
       rule.insert(0, "ct original " + ipOf(address->bits) + " daddr " + address->text() + " ");
     forward += rule;
-    if (isLocal) input += rule;
+    if (isLocal && !isTaken) input += rule;
   }
   const std::string key = std::to_string(port.number) + " : goto ";
   for (const auto& [map, rules] :

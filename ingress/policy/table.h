@@ -14,7 +14,7 @@ struct Tables {
   std::set<std::string> bridges;  // of those among them that have one on this node
 };
 
-// `taken` are the ports of stopped containers on which a process of the host listens.
+// `taken` are the ports of containers that do not run, on which a process of the host listens.
 Tables tablesOf(const Snapshot& snapshot, const Holders& holders, const Publishers& publishers,
                 const std::set<Port>& taken);
 // Returns what deletes them.

@@ -125,6 +125,7 @@ base::Task<std::string> ProbeContainers::start(overlay::Network network, uint64_
   const std::string name = nameIn(network);
   const std::string image = co_await image_.ensure();
   docker::CreateRequest request(probeContainer(image, network.name, port));
+  if (!overlay_.settings.publishAllow.empty()) request.setLabel(labels::publishAllowLabel, "all");
   const base::Status prepared =
       co_await overlay_.localNetworks.prepare(request, name, std::vector<std::string>(), "");
   if (!prepared.ok()) throw base::ApiError(500, prepared.why());

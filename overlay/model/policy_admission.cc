@@ -52,9 +52,11 @@ std::string whyPolicyCannotApply(const docker::CreateRequest& request,
   if (mode.starts_with("container:"))
     return policyRefusal(first, "the container uses the network of another one; label that one");
   const auto isAllowList = [](const auto& each) { return each.first == labels::publishAllowLabel; };
+  const auto list = std::ranges::find_if(given, isAllowList);
   if (const std::string why = whyPortsHaveNoPolicy(request);
-      std::erase_if(given, isAllowList) > 0 && !why.empty())
+      list != given.end() && list->second != "all" && !why.empty())
     return policyRefusal(labels::publishAllowLabel, why);
+  std::erase_if(given, isAllowList);
   std::vector<std::string> networks = request.networks();
   if (networks.empty()) networks.emplace_back();
   const auto other = std::ranges::find_if_not(networks, isOverlay);

@@ -70,7 +70,8 @@ def test_from_holds_for_each_host_family_and_protocol(cluster, app, echo, home):
     here, there = cluster[home], cluster[0]
     inside(here, "sysctl", "-w", "net.bridge.bridge-nf-call-iptables=0", "net.bridge.bridge-nf-call-ip6tables=0")
     try:
-        pairs = [(Box.run(node, f"api{number}", identity="api.shop"), Box.run(node, f"web{number}", identity="web.shop"))
+        pairs = [(Box.run(node, f"api{number}", identity="api.shop"),
+                  Box.run(node, f"web{number}", identity="web.shop"))
                  for number, node in enumerate((here, there))]  # fmt: skip
         await_fast_path(here, there)
         db = Box.run(here, "db", FROM_API, identity="db.shop").listen(echo, 80)
@@ -106,8 +107,10 @@ def test_a_virtual_ip_and_a_published_port_are_no_way_around(cluster, app, echo)
 def test_a_clone_has_the_rules_and_the_rights_of_its_original(cluster, app):
     one = cluster[0]
     for name, rule in (("db", "service=api 80"), ("api", "none")):
-        one.docker(*SERVICE, f"--name=shop_{name}", "--network=app", "--container-label=com.docker.stack.namespace=shop",
-                   f"--container-label=io.drover.policy.from={rule}", "busybox", "httpd", "-f", "-h", "/etc")  # fmt: skip
+        one.docker(*SERVICE, f"--name=shop_{name}", "--network=app",
+                   "--container-label=com.docker.stack.namespace=shop",
+                   f"--container-label=io.drover.policy.from={rule}",
+                   "busybox", "httpd", "-f", "-h", "/etc")  # fmt: skip
     for name in ("db", "api"):
         drover(one, "service", "clone", f"shop_{name}", f"{name}2")
     wait_until(lambda: len(one.docker("ps", "--quiet").split()) == 4, 30)
@@ -182,7 +185,8 @@ def test_the_labels_of_an_image_gain_nothing(cluster, app, echo):
 
 def send_frame(sender, mac, source, target, message, tag=b""):
     """Sends a UDP datagram to port 80, as a container with CAP_NET_RAW can."""
-    header = struct.pack("!BBHIBBH4s4s", 0x45, 0, 28 + len(message), 0, 64, 17, 0, *map(socket.inet_aton, (source, target)))
+    header = struct.pack("!BBHIBBH4s4s", 0x45, 0, 28 + len(message), 0, 64, 17, 0,
+                         *map(socket.inet_aton, (source, target)))
     total = sum(struct.unpack("!10H", header))
     checksum = struct.pack("!H", ~(total + (total >> 16)) & 0xFFFF)
     addresses = bytes.fromhex((mac + sender.endpoint()["MacAddress"]).replace(":", ""))
@@ -228,6 +232,15 @@ def test_a_published_port_admits_only_its_clients_on_every_node(cluster, app, ec
     assert "allows only" in plugin.run(there, "why", "192.0.2.1", "--to", "db:8080", status=1)[0]
 
 
+def test_a_rule_does_not_close_the_same_port_of_another_application(cluster, app, echo):
+    one, two, _ = cluster
+    Box.run(one, "open", ports=[8080]).listen(echo, 80)
+    Box.run(two, "closed", {"policy.from": "none"}, ports=[8080]).listen(echo, 80)
+    client = Box.run(one, "client")
+    client.must_connect(one.host.address, 8080)
+    assert not client.connects(two.host.address, 8080)
+
+
 def test_the_suggested_labels_allow_what_was_recorded(cluster, app, echo, compose_v2, tmp_path):
     one, two, _ = cluster
     homes = {"api": one, "db": two}
@@ -236,7 +249,7 @@ def test_the_suggested_labels_allow_what_was_recorded(cluster, app, echo, compos
     def deploy(labels):
         file.write_text(json.dumps({"networks": {"default": {"name": "app", "external": True}}, "services": {
             name: {"image": "busybox", "init": True, "command": "sleep 1d",
-                   "labels": {"io.drover.node": node.name, **labels[name]}} for name, node in homes.items()}}))  # fmt: skip
+                   "labels": {"io.drover.node": node.name, **labels[name]}} for name, node in homes.items()}}))
         Project(compose_v2, one.api, "shop", file).run("up", "-d")
         return (Box(node, f"shop-{name}-1").listen(echo, 80, 81) for name, node in homes.items())
 
@@ -254,6 +267,26 @@ def test_the_suggested_labels_allow_what_was_recorded(cluster, app, echo, compos
                       for each in (first, second)})  # fmt: skip
     api.must_connect(db.address(), 80)
     assert not api.connects(db.address(), 81) and not db.connects(api.address(), 80)
+
+
+def test_a_short_lived_client_is_recorded_under_its_own_name(cluster, app, echo):
+    one = cluster[0]
+    Box.run(one, "server", {"policy.mode": "audit"}).listen(echo, 80)
+    for name in ("first", "second", "third"):
+        one.docker("run", "--rm", f"--name={name}", "--network=app", f"--label=io.drover.node={one.name}",
+                   "busybox", "nc", "server", "80", "-e", "true")  # fmt: skip
+    assert "container=first 80, container=second 80, container=third 80" in drover(one, "policy", "suggest", "server")
+
+
+def test_a_start_that_fails_leaves_the_port_to_the_process_that_has_it(cluster, app, echo):
+    one = cluster[0]
+    with network_of(one.host):
+        echo.sockets.append(socket.create_server(("", 2222)))
+    done = one.cli("run", "-d", "-p2222:22", "--label=io.drover.publish.allow=none",
+                   f"--label=io.drover.node={one.name}", "busybox", "true")  # fmt: skip
+    assert b"in use" in done.stderr
+    with Outsider(one.host) as outsider:
+        must_reach(outsider, one, 2222)
 
 
 def test_a_reused_address_inherits_no_flow(cluster, app, echo):
@@ -280,8 +313,8 @@ def test_the_kernel_agrees_with_a_model_of_random_policies(cluster, app, echo, s
     draw = random.Random(seed)
     ports = {"": {(80, "tcp"), (81, "tcp"), (80, "udp"), (81, "udp")}, " 80": {(80, "tcp")},
              " 81/udp": {(81, "udp")}, " 80-81 80/udp": {(80, "tcp"), (81, "tcp"), (80, "udp")}}  # fmt: skip
-    facts = [{"name": f"c{number}", "project": draw.choice("pq"), "service": draw.choice("ab"), "tier": draw.choice("xy")}
-             for number in range(6)]  # fmt: skip
+    facts = [{"name": f"c{number}", "project": draw.choice("pq"), "service": draw.choice("ab"),
+              "tier": draw.choice("xy")} for number in range(6)]  # fmt: skip
     peers = {"all": lambda own, other: True,
              "project": lambda own, other: own["project"] == other["project"],
              "project=p": lambda own, other: other["project"] == "p",
@@ -299,7 +332,8 @@ def test_the_kernel_agrees_with_a_model_of_random_policies(cluster, app, echo, s
                              identity=f"{each['service']}.{each['project']}").listen(echo, 80, 81))  # fmt: skip
 
     def allows(own, side, other, port):
-        return any(peers[peer](own, other) and port in ports[given] for peer, given in own["rules"].get(side, [("all", "")]))
+        return any(peers[peer](own, other) and port in ports[given]
+                   for peer, given in own["rules"].get(side, [("all", "")]))
 
     verdicts = []
     for _ in range(60):
@@ -327,7 +361,8 @@ def test_a_label_that_cannot_be_enforced_is_rejected(cluster, app):
         ((*run, "-p80", "--label=io.drover.publish.allow=none", "busybox", "true"), "name each host port"),
         (("network", "connect", "bridge", "db"), "default bridge"),
         (("network", "create", "--label=io.drover.policy=projet", "n"), "did you mean project"),
-        (("network", "create", "--label=io.drover.policy=none", "--label=io.drover.network.scope=local", "n"), "overlay"),
+        (("network", "create", "--label=io.drover.policy=none", "--label=io.drover.network.scope=local", "n"),
+         "overlay"),
         ((*SERVICE, "--network=app", closed, "busybox", "true"), "--container-label"),
         ((*SERVICE, "--container-label=io.drover.policy.to=none", "busybox", "true"), "default bridge"),
     ]:
@@ -341,7 +376,8 @@ def test_doctor_warns_of_a_database_that_is_published_to_everyone(cluster):
         one.docker("run", "-d", "--init", f"--name={name}", f"-p{port}:5432", *options, "busybox", "sleep", "1d")
 
     def warnings():
-        return [each["Message"] for each in one.api.get("/drover/doctor").json()["Checks"] if each["Check"] == "databases"]
+        return [each["Message"] for each in one.api.get("/drover/doctor").json()["Checks"]
+                if each["Check"] == "databases"]
 
     wait_until(warnings)
     [message] = warnings()

@@ -27,6 +27,8 @@ def test_the_setting_is_the_default_of_published_ports(start_node, echo):
     nodes = [start_node(number, "--publish-allow", f"{ADDRESSES[4]}/32") for number in (1, 2)]
     assert "publish_allow is not enforced" in str(nodes[0].api.get("/drover/doctor").json()["Checks"])
     form(nodes)
+    checks = nodes[0].api.post("/drover/doctor").json()["Checks"]
+    assert {each["Status"] for each in checks if each["Check"] == "ports"} == {"ok"}, checks
     Box.run(nodes[1], "db", network="bridge", ports=[8080]).listen(echo, 80)
     Box.run(nodes[1], "web", {"publish.allow": "all"}, "bridge", ports=[8081]).listen(echo, 80)
     with Outsider(*(each.host for each in nodes)) as outsider:
@@ -94,6 +96,22 @@ def test_the_rules_outlast_droverd_a_flush_and_a_boot(start_node, echo):
     (two.state / "policy.nft.new").rmdir()
     tidy(nodes)
     wait_until(lambda: not any("drover_policy" in inside(each, "nft", "list", "tables") for each in nodes))
+
+
+def test_the_rules_hold_in_the_next_cluster(start_node, echo):
+    node = start_node(1)
+    node.init()
+    node.docker("network", "create", "--label=io.drover.policy=project", "app")
+    db = Box.run(node, "db", identity="db.shop").listen(echo, 80)
+    api, web = Box.run(node, "api", identity="api.shop"), Box.run(node, "web")
+    node.docker("swarm", "leave", "--force")
+    node.init()
+    Box.run(node, "new", {"publish.allow": "none"}, "bridge", ports=[8080])  # waits for the new table
+    api.must_connect(db.address(), 80)
+    assert not web.connects(db.address(), 80)
+    node.docker("swarm", "leave", "--force")
+    node.docker("rm", "--force", "db", "api", "web", "new")
+    wait_until(lambda: "drover_policy" not in inside(node, "nft", "list", "tables"), 30)
 
 
 def test_a_host_outside_a_cluster_starts_no_container_with_a_policy(start_node):
