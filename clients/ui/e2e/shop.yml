@@ -38,6 +38,7 @@ services:
     volumes: ["data:/data"]
     labels:
       io.drover.snapshot.schedule: 1h
+      io.drover.policy.from: service=api 5432
 networks:
   front:
   back:
