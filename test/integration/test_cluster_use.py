@@ -148,6 +148,7 @@ def test_inspect_is_the_engines_own_with_the_node(one, two, far):
     ours = one.api.get(f"/containers/{far}/json").json()
     theirs = two.direct.get(f"/containers/{far}/json").json()
     node = ours.pop("Node")
+    del theirs["Config"]["Labels"]["drover.requested"]  # droverd adds it, and hides it
     # The image has another ID in each image store, and the cluster shows one of them.
     assert ours == theirs | {"Image": one.api.get("/images/busybox/json").json()["Id"]}
     assert (node["Name"], node["ID"], node["IP"]) == (two.name, two.id(), two.host.address)
