@@ -118,6 +118,35 @@ def test_they_work_after_a_reboot(guests):
     check_data_paths(guests)
 
 
+def test_network_policy_holds_after_a_boot_without_droverd(guests):
+    first, second = guests
+    for name, label in (("friend", "tier=front"), ("stranger", "tier=none"),
+                        ("closed", "io.drover.policy.from=label.tier=front 80")):  # fmt: skip
+        second.docker("run", "-d", "--init", "--restart=always", f"--name={name}", "--network=app", f"--label={label}",
+                      f"--label=io.drover.node={second.name}", "busybox", "httpd", "-f", "-h", "/etc")  # fmt: skip
+    address = second.docker("inspect", "--format={{.NetworkSettings.Networks.app.IPAddress}}", "closed")
+
+    def fetch(guest, client):
+        command = f"docker -H unix:///var/run/docker.sock exec {client} timeout 15 wget -qO- http://{address}/passwd"
+        return guest.network.attempt("ssh", guest.address, command)
+
+    def check():
+        await_success(lambda: fetch(second, "friend"), "root")
+        assert "root" not in fetch(second, "stranger").stdout
+
+    check()
+    assert "root" not in fetch(first, "client").stdout
+    second.shell("mkdir -p /etc/systemd/system/droverd.service.d;"
+                 "printf '[Unit]\\nConditionPathExists=!/hold\\n' >/etc/systemd/system/droverd.service.d/hold.conf;"
+                 "touch /hold")  # fmt: skip
+    second.reboot()
+    assert second.shell("systemctl is-active drover-policy droverd; :").split() == ["active", "inactive"]
+    check()
+    second.shell("rm /hold; systemctl start droverd")
+    check_data_paths(guests)
+    check()
+
+
 def test_a_power_cut_during_writes_loses_no_row_and_no_snapshot(guests):
     first, second = guests
     mount = (f"--label=io.drover.node={second.name}", "--volume=rows:/data", "busybox")
