@@ -32,3 +32,7 @@ target_link_libraries(drover-bench-tombstones PRIVATE drover-cluster)
 # test/bench/scale preloads it into each droverd.
 add_library(drover-bench-clock MODULE EXCLUDE_FROM_ALL slow_clock.cc)
 target_link_libraries(drover-bench-clock PRIVATE drover-flags ${CMAKE_DL_LIBS})
+
+# The update of network policy among many containers; test/bench/policy builds and runs it.
+add_executable(drover-bench-policy EXCLUDE_FROM_ALL policy.cc)
+target_link_libraries(drover-bench-policy PRIVATE drover-policy)
