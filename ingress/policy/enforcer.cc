@@ -24,6 +24,7 @@ Enforcer::Enforcer(catalog::Context& context, overlay::Module& overlay, Director
   directory.setFormerNetworks(applier_->saved().networks);
   // Outside of a cluster, nothing else starts the first pass.
   if (hasRules_ || directory.isInUse()) controller_.wakeAfter(std::chrono::seconds(1));
+  context.feed.onMembership({[this](const cluster::Endpoint&) { tableCheck_.wake(); }, [] {}});
   overlay.dataPath.onTableChange([this] {
     if (hasRules_) tableCheck_.wake();
   });
@@ -40,7 +41,7 @@ base::Task<> Enforcer::checkTables() {
   std::set<std::string> ours;
   std::ranges::copy_if(present, std::inserter(ours, ours.end()),
                        [](const std::string& each) { return each.ends_with(tableName); });
-  if (std::exchange(tables_, ours) != ours || ours.empty()) controller_.wake();
+  if (std::exchange(tables_, ours) != ours || (ours.empty() && hasRules_)) controller_.wake();
 }
 
 bool Enforcer::knowsAllContainers() const {
@@ -83,7 +84,14 @@ base::Task<> Enforcer::update() {
     co_await beforeUpdate_();
   if (!context_.nodes.clustered()) co_return;
   if (!directory_.isInUse()) {
-    if (hasRules_) co_await run(&Applier::remove);
+    // A droverd whose state directory was deleted can have left tables.
+    const bool hasLeftovers = !tables_.empty();
+    if (hasRules_ || (hasLeftovers && knowsAllContainers())) {
+      co_await run(&Applier::remove);
+      tables_.clear();
+    } else if (hasLeftovers) {
+      controller_.wakeAfter(dataPath_.isSynced() ? listenersEvery : adoptEvery);
+    }
     hasRules_ = false;
     bridgeFault_.clear();
     warning_.clear();
