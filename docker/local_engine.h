@@ -44,7 +44,7 @@ class LocalEngine {
   using BeforeRemoval = std::function<base::Task<>(std::string object)>;
   void beforeRemovals(BeforeRemoval work) { beforeRemoval_ = std::move(work); }
 
-  // Awaited before our engine is told to start a container. It refuses with base::ApiError.
+  // Runs before a start request is sent to the local engine. It throws base::ApiError to reject it.
   using BeforeStart = std::function<base::Task<>(std::string object)>;
   void beforeStarts(BeforeStart work) { beforeStart_ = std::move(work); }
 
