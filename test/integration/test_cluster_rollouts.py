@@ -431,7 +431,9 @@ def test_a_container_that_stops_first_keeps_its_address_and_outlives_a_broken_im
     one = cluster[0]
     image = f"{one.host.address}:5000/stopping:1"
     push(one, image, "old")
-    write(tmp_path, {"compose.yaml": SHOP.replace("update.order: start-first", "image.watch: 1s")})
+    # The containerd store of the second node would pull these images incompletely.
+    more = f"      io.drover.node: {one.name}\n"
+    write(tmp_path, {"compose.yaml": SHOP.replace("update.order: start-first", "image.watch: 1s") + more})
     assert compose(one, "up", "--wait", VERSION="1", IMAGE=image).returncode == 0
     address = "inspect", "--format={{range .NetworkSettings.Networks}}{{.IPAddress}}{{end}}", "shop"
     first = one.docker(*address)
@@ -522,8 +524,10 @@ def test_a_report_does_not_block_the_update_and_a_failure_blocks_every_service(c
         return sum(each.log().count("failed to update a container") for each in cluster)
 
     earlier = failures()
+    one.docker("pause", "shop-worker-1")  # The watch could otherwise update the worker first.
     push(one, variables["IMAGE"], "broken >/w; echo")
     wait_until(lambda: failures() > earlier, 60)
+    one.docker("unpause", "shop-worker-1")
     time.sleep(8)  # for an update of the worker, which must not come
     assert compose(one, "up", "--wait", **variables).returncode == 0 and published(one) == "1 reported"
 
