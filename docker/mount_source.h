@@ -18,6 +18,11 @@ inline std::string cleanSource(std::string_view source) {
   return (std::filesystem::path(source) / "").lexically_normal().parent_path();
 }
 
+// The engine gives an anonymous volume 64 hexadecimal digits as its name.
+inline bool isAnonymousVolume(std::string_view name) {
+  return name.size() == 64 && name.find_first_not_of("0123456789abcdef") == name.npos;
+}
+
 // Returns false for sockets, devices and the kernel's file systems.
 inline bool isDataSource(std::string_view source) {
   return !source.ends_with(".sock") && !isWithin(source, "/dev") && !isWithin(source, "/proc") &&

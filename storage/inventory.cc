@@ -4,6 +4,7 @@
 #include <map>
 
 #include "clients/cli/installer.h"
+#include "docker/mount_source.h"
 #include "storage/jobs/directory_adoption.h"
 #include "storage/model/dump.h"
 #include "storage/views.h"
@@ -74,7 +75,8 @@ class Inventory {
   }
 
   api::VolumeStatus& volumeRow(const cluster::Node& node, const std::string& name) {
-    api::VolumeStatus& row = unprotectedRow(node, name, isAnonymous(name) ? "anonymous" : "volume");
+    api::VolumeStatus& row =
+        unprotectedRow(node, name, docker::isAnonymousVolume(name) ? "anonymous" : "volume");
     if (site_.volumes.named(name) ||
         site_.context.objects.holders(docker::ObjectKind::volume, name).size() > 1) {
       row.protect.clear();

@@ -4,6 +4,7 @@
 #include "base/url.h"
 #include "cluster/catalog/unprotected.h"
 #include "docker/internal_objects.h"
+#include "docker/mount_source.h"
 #include "storage/cluster_restore.h"
 #include "storage/inventory.h"
 #include "storage/jobs/exports.h"
@@ -219,7 +220,7 @@ base::Task<std::string> Requests::homeOf(std::string name, bool mayBeAnonymous) 
   }
   if (holders.up.size() > 1)
     throw base::ApiError(409, "several nodes have a volume that is named " + name);
-  if (isAnonymous(name) && !mayBeAnonymous)
+  if (docker::isAnonymousVolume(name) && !mayBeAnonymous)
     throw base::ApiError(409, "an anonymous volume has no storage policy until you run \"" +
                                   protectCommand(name) + "\"");
   co_return std::string(holders.up.front().id.text());

@@ -357,7 +357,8 @@ void RestoredVolumes::requireVolume(const std::string& name, bool mayStartEmpty)
   requireNotAwaited(name);
   const bool exists = site_.volumes.named(name) ||
                       !site_.context.objects.holders(docker::ObjectKind::volume, name).empty();
-  if (!failed_.contains(name) && (exists || isRestored(name) || isAnonymous(name) || mayStartEmpty))
+  if (!failed_.contains(name) &&
+      (exists || isRestored(name) || docker::isAnonymousVolume(name) || mayStartEmpty))
     return;
   isAnyWaiting_ = true;
   throw std::runtime_error(

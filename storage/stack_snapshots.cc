@@ -165,7 +165,7 @@ StackSnapshots::Data StackSnapshots::dataOf(const std::string& stack, const Spec
       if (!entry || !entry->second.running) continue;
       for (const std::string& source : services::volumesOf(*service, each).boundData)
         data.binds.emplace(docker::cleanSource(source), each.node);
-      if (std::ranges::any_of(entry->second.volumes, isAnonymous))
+      if (std::ranges::any_of(entry->second.volumes, docker::isAnonymousVolume))
         data.leftOut.insert(anonymousPrefix + service->asked.name);
     }
   }

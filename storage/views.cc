@@ -4,6 +4,7 @@
 #include "base/rfc3339.h"
 #include "base/wall_clock.h"
 #include "docker/merge_json.h"
+#include "docker/mount_source.h"
 #include "labels/words.h"
 #include "storage/inventory.h"
 #include "storage/jobs/directory_adoption.h"
@@ -36,7 +37,7 @@ const char* stateOf(const Site& site, const Volume& volume) {
 
 const char* kindOf(const Volume& volume) {
   if (volume.kind != Volume::Kind::volume) return volume.isDump() ? "dump" : "directory";
-  return isAnonymous(volume.name) ? "anonymous" : "volume";
+  return docker::isAnonymousVolume(volume.name) ? "anonymous" : "volume";
 }
 
 void addNestedMounts(const Site& site, const Volume& volume, std::vector<std::string>& warnings) {

@@ -3,6 +3,7 @@
 #include "base/url.h"
 #include "base/wall_clock.h"
 #include "docker/internal_objects.h"
+#include "docker/mount_source.h"
 #include "docker/status_text.h"
 #include "storage/jobs/groups.h"
 #include "storage/jobs/home_check.h"
@@ -73,7 +74,7 @@ void Adoption::reconcile() {
   site_.context.records.eachOfOurs(catalog::volumeKind.prefix, [&](const std::string& key,
                                                                    const auto& record) {
     const std::string& name = *names.insert(key.substr(catalog::volumeKind.prefix.size())).first;
-    if (!isAnonymous(name) || site_.volumes.named(name))
+    if (!docker::isAnonymousVolume(name) || site_.volumes.named(name))
       reconcileVolume(name, labelsIn(base::parseJson(record.value)));
   });
   std::erase_if(unusedSince_, [&](const auto& each) { return !names.contains(each.first); });

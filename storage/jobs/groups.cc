@@ -4,6 +4,7 @@
 
 #include "base/wall_clock.h"
 #include "cluster/catalog/volume_record.h"
+#include "docker/mount_source.h"
 #include "storage/jobs/label_sources.h"
 #include "workloads/volumes/volume_conflicts.h"
 
@@ -203,7 +204,8 @@ std::vector<std::string> volumesLeftOut(const Site& site, const Volume& volume) 
   std::vector<std::string> sentences;
   for (const std::string& name : writtenNames(site, volume).value_or(std::set<std::string>())) {
     const Volume* other = site.volumes.named(name);
-    if (!isAnonymous(name) && !(other && (hasSnapshots(*other) || other->policy.isShared)))
+    if (!docker::isAnonymousVolume(name) &&
+        !(other && (hasSnapshots(*other) || other->policy.isShared)))
       sentences.push_back("a container of volume " + volume.name + " also writes to volume " +
                           name + ", which has no storage policy and is not in the snapshot");
   }
@@ -217,7 +219,8 @@ base::Task<> warnOfCoveredDirectories(Site& site, std::vector<Volume> volumes) {
     for (const User& writer : writers) {
       if (!writer.paths.contains(volume.name)) continue;
       for (const auto& [other, path] : writer.paths) {
-        if (isAnonymous(other) && path.starts_with(writer.paths.at(volume.name) + "/"))
+        if (docker::isAnonymousVolume(other) &&
+            path.starts_with(writer.paths.at(volume.name) + "/"))
           warning = "container " + writer.name + " keeps " + path +
                     " in an anonymous volume, which is not protected; mount a named volume there";
       }

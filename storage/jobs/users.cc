@@ -103,7 +103,7 @@ std::string whyContainerStays(const Site& site, const catalog::ContainerIndex::E
   const std::optional<docker::CreateRequest> spec = specOf(site, entry);
   if (!spec) return "its spec is not available";
   if (site.context.index.globals().contains(entry.first)) return "it is global";
-  if (std::ranges::any_of(entry.second.volumes, isAnonymous))
+  if (std::ranges::any_of(entry.second.volumes, docker::isAnonymousVolume))
     return "it has an anonymous volume; give that volume a name";
   return orchestrator::tiedToHost(*spec, false);
 }
@@ -125,7 +125,8 @@ void addToCargo(const Site& site, const catalog::ContainerIndex::Entry& entry, C
     const catalog::VolumeFacts volume =
         catalog::volumeFactsOn(site.context.records, facts.owner, name);
     const Volume* managed = site.volumes.named(name);
-    if (isAnonymous(name) || volume.isShared || (managed && managed->policy.isShared) ||
+    if (docker::isAnonymousVolume(name) || volume.isShared ||
+        (managed && managed->policy.isShared) ||
         (orchestrator::isTask(facts.labels) && volume.isPerNode &&
          (!managed || volume.isExternal)) ||
         hasName(cargo.volumes, name))

@@ -293,8 +293,4 @@ std::optional<Volume> decodeVolume(std::string_view id, std::string_view text) {
   return volume;
 }
 
-bool isAnonymous(std::string_view name) {
-  return name.size() == 64 && name.find_first_not_of("0123456789abcdef") == name.npos;
-}
-
 }  // namespace storage

@@ -167,7 +167,4 @@ inline constexpr catalog::ObjectKind<Volume> storedVolumeKind{
     [](std::string_view id, const auto& stored) { return decodeVolume(id, stored.value); },
     encodeVolume, true};
 
-// Returns whether an engine has made the name up.
-bool isAnonymous(std::string_view name);
-
 }  // namespace storage

@@ -4,6 +4,7 @@
 
 #include "base/api_error.h"
 #include "base/url.h"
+#include "docker/mount_source.h"
 #include "workloads/apps/model/json_edit.h"
 
 namespace apps {
@@ -12,11 +13,6 @@ namespace {
 constexpr const char* anonymousVolumeRemedy = "; mount a named volume there to keep its data";
 constexpr const char* anonymousDatabaseRemedy =
     "; dump it, mount a named volume there, deploy with --force, and restore the dump";
-
-// The engine gives an anonymous volume 64 hexadecimal digits as its name.
-bool isAnonymousName(std::string_view name) {
-  return name.size() == 64 && name.find_first_not_of("0123456789abcdef") == std::string_view::npos;
-}
 
 struct AnonymousUser {
   cluster::Node node;
@@ -45,7 +41,7 @@ base::Task<AnonymousUser> inspectAnonymousUser(Site site, const services::Servic
   if (!service) co_return AnonymousUser();
   for (const services::Task* task : currentTasksOf(site, *service, orEnded)) {
     const catalog::ContainerIndex::Entry* entry = site.context.index.find(task->container).entry;
-    if (!entry || std::ranges::none_of(entry->second.volumes, isAnonymousName)) continue;
+    if (!entry || std::ranges::none_of(entry->second.volumes, docker::isAnonymousVolume)) continue;
     const std::optional<cluster::Node> node = site.context.locator.node(entry->second.owner);
     if (!node || !node->up) continue;
     AnonymousUser user{*node, task->container, ""};
@@ -104,7 +100,7 @@ base::Task<std::vector<AnonymousVolume>> anonymousVolumesOf(Site site,
   std::vector<AnonymousVolume> volumes;
   for (const Json& each : base::elements(running["Mounts"])) {
     AnonymousVolume volume{plainText(at(each, "Name")), plainText(at(each, "Destination"))};
-    if (!isAnonymousName(volume.name)) continue;
+    if (!docker::isAnonymousVolume(volume.name)) continue;
     volume.hasDatabase = co_await hasAnyFile(site, user, databaseMarkersIn(volume.path, running));
     volumes.push_back(std::move(volume));
   }

@@ -112,10 +112,6 @@ std::string inheritedVariableWarning(const api::MapChanges& variables,
                              "; to override one, set it to an empty value";
 }
 
-bool isAnonymousName(std::string_view volume) {
-  return volume.size() == 64 && volume.find_first_not_of("0123456789abcdef") == volume.npos;
-}
-
 std::string whyStartsEmpty(const rapidjson::Value& container, std::string_view spec) {
   const std::map<std::string, std::string> mounted =
       docker::CreateRequest(std::string(spec)).mountTargets();
@@ -147,7 +143,7 @@ std::vector<std::string> detachedMountWarnings(const rapidjson::Value& container
     if (source.empty() || stays) continue;
     std::string& warning = warnings.emplace_back(source);
     warning.append(" is no longer mounted at ").append(target).append(", and keeps its data");
-    if (isAnonymousName(source)) warning += " until \"docker volume prune\" deletes it";
+    if (docker::isAnonymousVolume(source)) warning += " until \"docker volume prune\" deletes it";
   }
   return warnings;
 }

@@ -21,7 +21,6 @@ std::string whyIneffective(const rapidjson::Value& changes, const api::MapChange
 std::string inheritedVariableWarning(const api::MapChanges& variables,
                                      const rapidjson::Value& image);
 
-bool isAnonymousName(std::string_view volume);
 // `spec` is the edited one in these two.
 
 // Returns why the engine would put a new, empty volume in the place of a mount, or an empty string.

@@ -4,6 +4,7 @@
 #include <set>
 
 #include "base/merge_patch.h"
+#include "docker/mount_source.h"
 #include "docker/requested_labels.h"
 #include "labels/text.h"
 #include "labels/update_labels.h"
@@ -100,7 +101,8 @@ std::string keepAnonymousVolumes(const JsonEdit& original, const JsonEdit& given
   for (const Json& mount : base::elements(container["Mounts"])) {
     const std::string target(base::text(mount, "Destination"));
     // An earlier edit has named the anonymous volumes too.
-    const bool isRemoved = removed.contains(target) && !isAnonymousName(base::text(mount, "Name"));
+    const bool isRemoved =
+        removed.contains(target) && !docker::isAnonymousVolume(base::text(mount, "Name"));
     if (base::text(mount, "Type") != "volume" || covered.contains(target) || isRemoved) continue;
     JsonEdit named;
     named.setText("Type", "volume").setText("Source", base::text(mount, "Name"));
