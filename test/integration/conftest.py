@@ -22,8 +22,10 @@ from harness.droverd import Droverd
 from harness.endpoint import Endpoint
 from harness.engine import REPOSITORY, Engine, clean
 from harness.selection import Selection
+from harness.services import cleaned
 from harness.setting import Setting
 from harness.setting import names as setting_names
+from harness.spanning import tidy
 from harness.storage import Site
 
 KEEP = os.environ.get("DROVER_TEST_KEEP") == "1"
@@ -341,6 +343,18 @@ def site(_module_site):
         _module_site.form()
     yield _module_site
     _module_site.tidy()
+
+
+@pytest.fixture
+def tidy_cluster(request):
+    """Removes the services, containers and networks of a test that uses the module's cluster."""
+    if "cluster" not in request.fixturenames:
+        yield
+        return
+    nodes = request.getfixturevalue("cluster")
+    with cleaned(nodes):
+        yield
+    tidy(nodes)
 
 
 @pytest.fixture(autouse=True)

@@ -8,21 +8,10 @@ from harness.access import ACCESS_ARGS, account
 from harness.cluster import run_on
 from harness.engine import wait_until
 from harness.plugin import drover, error, run, started
-from harness.services import await_running, cleaned, service
-from harness.spanning import tidy
+from harness.services import await_running, service
 
 NEVER_READY = {"Healthcheck": {"Test": ["CMD", "false"], "Interval": 10**9, "StartPeriod": 600 * 10**9}}
-
-
-@pytest.fixture(autouse=True)
-def _tidy(request):
-    if "cluster" not in request.fixturenames:
-        yield
-        return
-    nodes = request.getfixturevalue("cluster")
-    with cleaned(nodes):
-        yield
-    tidy(nodes)
+pytestmark = pytest.mark.usefixtures("tidy_cluster")
 
 
 def inspect(node, name="web"):

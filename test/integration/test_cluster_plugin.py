@@ -16,22 +16,11 @@ from harness.cluster import lose, run_on
 from harness.droverd import BINARY
 from harness.engine import wait_until
 from harness.plugin import drover, error, rows, run, with_plugin
-from harness.services import ask, await_running, cleaned, inspect, service
-from harness.spanning import tidy
+from harness.services import ask, await_running, inspect, service
 
 SERVE = ("sh", "-c", "echo $WHO > /tmp/index.html; exec httpd -f -h /tmp")
 ROUTED = {"io.drover.lb.shop.host": "shop.example", "io.drover.lb.shop.port": "80"}
-
-
-@pytest.fixture(autouse=True)
-def _tidy(request):
-    if "cluster" not in request.fixturenames:
-        yield
-        return
-    nodes = request.getfixturevalue("cluster")
-    with cleaned(nodes):
-        yield
-    tidy(nodes)
+pytestmark = pytest.mark.usefixtures("tidy_cluster")
 
 
 # These start their own droverds, so they come before the first test that uses the module's cluster.

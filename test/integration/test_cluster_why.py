@@ -5,22 +5,11 @@ import pytest
 from harness.cluster import lose, run_on
 from harness.engine import wait_until
 from harness.plugin import drover, error, rows
-from harness.services import await_running, cleaned, service
-from harness.spanning import tidy
+from harness.services import await_running, service
 
 SERVE = ("sh", "-c", "echo here > /tmp/index.html; exec httpd -f -h /tmp")
 SICK = ("--health-cmd", "echo no database; false", "--health-interval", "200ms", "--health-retries", "1")
-
-
-@pytest.fixture(autouse=True)
-def _tidy(request):
-    if "cluster" not in request.fixturenames:
-        yield
-        return
-    nodes = request.getfixturevalue("cluster")
-    with cleaned(nodes):
-        yield
-    tidy(nodes)
+pytestmark = pytest.mark.usefixtures("tidy_cluster")
 
 
 def why(node, target, step, status="failure", text=""):
