@@ -47,7 +47,8 @@ std::string Replacement::whyTied(const catalog::ContainerIndex::Entry& entry) co
   if (c_.index.globals().contains(entry.first)) return "it is a global container";
   // A failover would start both the container and its successor on the volume.
   if (scheduler_.managedVolumeOf(entry.first, &scheduler::ManagedVolume::failsOver))
-    return "it has a volume that fails over";
+    return "it has a volume that fails over, which \"docker drover volume update --label-add "
+           "io.drover.failover.max-loss=off VOLUME\" turns off";
   if (hasCopiedFiles(c_.store, catalog::labelMapOf(entry.second)))
     return "Compose has copied configs or secrets into it";
   for (const orchestrator::Unit& unit : orchestrator_.relocation.unitsOn(entry.second.owner)) {
