@@ -59,8 +59,9 @@ Findings containerSteps(std::string_view inspection) {
   if (status == "created")
     return {failure("start", "it has never been started", "run \"docker start " + name + "\"")};
 
-  Findings steps{ok("start", "it was started at " +
-                                 std::string(base::text(state, "StartedAt").substr(0, 19)) + "Z")};
+  std::string startedAt(base::text(state, "StartedAt").substr(0, 19));
+  std::ranges::replace(startedAt, 'T', ' ');
+  Findings steps{ok("start", "it was started at " + startedAt + " UTC")};
   const rapidjson::Value& health = base::child(state, "Health");
   if (!isUp && base::number(health, "FailingStreak") > 0) steps.push_back(healthStep(health, name));
   const uint64_t restarts = base::number(json, "RestartCount");
