@@ -187,6 +187,9 @@ void LiveConfig::checkSettings(const api::TextMap& values, bool isForced) const 
   if (next.acmeEabKeyFile != active_.acmeEabKeyFile && !next.acmeEabKeyFile.empty() &&
       ::access(next.acmeEabKeyFile.c_str(), R_OK) != 0)
     throw std::runtime_error("acme_eab_key_file: cannot read " + next.acmeEabKeyFile);
+  if ((next.acmeEabKid != active_.acmeEabKid || next.acmeEabKeyFile != active_.acmeEabKeyFile) &&
+      next.acmeEabKid.empty() != next.acmeEabKeyFile.empty())
+    throw std::runtime_error("set both acme_eab_kid and acme_eab_key_file, or neither");
   if (!isForced) checkRoutes(next);
 }
 

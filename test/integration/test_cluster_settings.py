@@ -64,7 +64,7 @@ def test_a_bad_change_is_refused_as_a_whole(start_node):
                        ("web_url=http://x", "https://HOST"), ("lb_entrypoints=", "own file"),
                        ("acme_dns_hook=/nosuch", "cannot run"), ("acme_email=a\nb", "acme_email"),
                        ("web_listen=:8443", "service shop publishes"), ("webhook_listen=:8444", "container idle"),
-                       ("web_url=https://x:99999", "port")]:  # fmt: skip
+                       ("web_url=https://x:99999", "port"), ("acme_eab_kid=x", "set both")]:  # fmt: skip
         assert why in config(one, "set", "reschedule=on", wrong, status=1)
     assert "Value" not in setting(two, "reschedule")
 
@@ -110,7 +110,8 @@ def test_a_change_that_could_lock_out_reverts_unless_confirmed(start_node):
     config(one, "set", "local_passwords=no")
     config(two, "revert")
     assert "Value" not in setting(one, "local_passwords")
-    assert "web_listen=0.0.0.0:9443" in plugin.drover(one, "audit", "--format=json")
+    audited = plugin.drover(one, "audit", "--format=json")
+    assert "web_listen=0.0.0.0:9443" in audited and "RevertsUnlessConfirmedWithin" in audited
     # The other node reverts without a quorum.
     config(one, "unset", "--confirm-within=3s", "web_listen")
     one.kill_hard()
