@@ -1,4 +1,5 @@
 import { readFileSync } from "node:fs";
+import { resolve } from "node:path";
 import license, { type Dependency } from "rollup-plugin-license";
 import { defineConfig, type Plugin } from "vitest/config";
 
@@ -20,8 +21,12 @@ function licensesOf(dependencies: Dependency[]): string {
   return [...dependencies.map((each) => each.text()), ...fonts].join("\n\n---\n\n");
 }
 
+// CMake builds a copy of this folder, and names the manual's.
+const docs = resolve(process.env.DROVER_DOCS ?? "../../docs");
+
 export default defineConfig({
   base: "/drover/ui/",
+  resolve: { alias: { "@docs": docs } },
   esbuild: { jsx: "automatic" },
   plugins: [
     englishOnly(),
@@ -38,6 +43,7 @@ export default defineConfig({
     },
   },
   server: {
+    fs: { allow: [".", docs] },
     proxy: {
       "^/(v1\\.|drover/(?!ui))": {
         target: { socketPath: process.env.DROVER_SOCKET ?? "/run/drover-lab/lab/1/drover.sock" } as never,

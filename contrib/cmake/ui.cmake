@@ -44,6 +44,9 @@ else()
     endif()
     list(APPEND ui_sources ${found})
   endforeach()
+  set(ui_docs ${CMAKE_CURRENT_SOURCE_DIR}/docs)
+  file(GLOB ui_manual CONFIGURE_DEPENDS ${ui_docs}/README.md ${ui_docs}/install.md
+       ${ui_docs}/guides/*.md ${ui_docs}/migrate/*.md ${ui_docs}/operations/*.md)
   # The list is a file, so that removing a source also causes a build.
   set(ui_list ${CMAKE_CURRENT_BINARY_DIR}/ui-sources.txt)
   list(JOIN ui_sources "\n" ui_lines)
@@ -57,9 +60,10 @@ else()
   # While AUTO skips the UI, index.html is missing, so the next build tries again.
   add_custom_command(OUTPUT ${ui_inputs} ${ui_dist}/index.html
                      COMMENT "Building the web UI" VERBATIM
-                     DEPENDS ${ui_sources} ${ui_list} ${CMAKE_CURRENT_LIST_DIR}/ui_build.cmake
+                     DEPENDS ${ui_sources} ${ui_manual} ${ui_list}
+                             ${CMAKE_CURRENT_LIST_DIR}/ui_build.cmake
                      COMMAND ${CMAKE_COMMAND} -DNPM=${NPM} -DMODE=${DROVER_UI} -DSOURCE=${ui_source}
-                             -DLIST=${ui_list} -DCOPY=${ui_copy}
+                             -DLIST=${ui_list} -DCOPY=${ui_copy} -DDOCS=${ui_docs}
                              -P ${CMAKE_CURRENT_LIST_DIR}/ui_build.cmake
                      COMMAND ${CMAKE_COMMAND} -E touch ${ui_inputs})
 endif()

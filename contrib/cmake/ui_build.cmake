@@ -1,5 +1,5 @@
 # A script of contrib/cmake/ui.cmake. Copies the files named in LIST from SOURCE to COPY, and builds COPY/dist
-# with NPM. COPY/node_modules is kept until the lockfile changes.
+# with NPM and the manual in DOCS. COPY/node_modules is kept until the lockfile changes.
 cmake_minimum_required(VERSION 3.25)
 
 file(GLOB outdated ${COPY}/*)
@@ -28,6 +28,7 @@ if(NOT EXISTS ${installed})
   file(WRITE ${installed} "")
 endif()
 
+set(ENV{DROVER_DOCS} ${DOCS})
 execute_process(COMMAND ${NPM} run build WORKING_DIRECTORY ${COPY} COMMAND_ERROR_IS_FATAL ANY)
 if(NOT EXISTS ${COPY}/dist/index.html)
   message(FATAL_ERROR "npm run build did not write ${COPY}/dist/index.html")

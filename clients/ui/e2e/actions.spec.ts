@@ -140,6 +140,14 @@ test("a canary is promoted, and a failed update names its cause", async ({ page 
   await docker("service", "rm", "bird");
 });
 
+test("the manual's links lead to its pages and sections", async ({ page }) => {
+  await page.goto("");
+  await page.getByRole("link", { name: "Manual" }).click();
+  await page.getByRole("link", { name: "Compose", exact: true }).click();
+  await page.getByRole("link", { name: "two writers" }).click();
+  await expect(page.getByRole("heading", { name: "Two writers" })).toBeInViewport();
+});
+
 test("the keyboard filters, moves, opens logs and scales", async ({ page }) => {
   await page.goto("containers");
   await row(page, "shop_db.1").waitFor();

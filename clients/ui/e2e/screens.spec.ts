@@ -37,6 +37,7 @@ const screens: [string, string, Prepare?][] = [
   ["rollback", "stacks/wiki?tab=revisions", press("Roll back")],
   ["new-stack", "stacks?new=Editor"],
   ["new-stack-git", "stacks?new=Git"],
+  ["manual", "manual?page=guides/production"],
   ["catalog", "catalog"],
   ["catalog-sources", "catalog?view=sources"],
   ["template", "catalog/drover%2Fpostgres", (page) => page.getByRole("group", { name: "Plan" }).waitFor()],

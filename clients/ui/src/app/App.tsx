@@ -34,7 +34,7 @@ function Content(): ReactElement {
   const page = pages.find((each) => each.path === path);
   if (!page || !exists(page) || (id && !page.Detail)) return <Missing kind="page" />;
   if (!may(page.permission)) return <Forbidden title={page.title} />;
-  if (!hasNodes() && !page.needsAccessControl && page.path !== "settings")
+  if (!hasNodes() && !page.needsAccessControl && !["settings", "manual"].includes(page.path))
     return (
       <Page title={page.title}>
         <Empty text="This environment has no nodes yet. An admin can move one here under Environments." />

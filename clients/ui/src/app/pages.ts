@@ -3,6 +3,7 @@
 import {
   Activity,
   Bell,
+  BookOpen,
   Box,
   Boxes,
   Cloud,
@@ -50,6 +51,7 @@ const EnvironmentPage = lazy(() => import("../pages/access/EnvironmentPage"));
 const Environments = lazy(() => import("../pages/access/Environments"));
 const Events = lazy(() => import("../pages/Events"));
 const Images = lazy(() => import("../pages/Images"));
+const Manual = lazy(() => import("../pages/Manual"));
 const Members = lazy(() => import("../pages/access/Members"));
 const PoolPage = lazy(() => import("../pages/pools/PoolPage"));
 const Pools = lazy(() => import("../pages/pools/Pools"));
@@ -216,7 +218,10 @@ const groups: PageRow[][] = [
     },
   ],
   accessPages.map((page) => ({ ...page, needsAccessControl: true })),
-  [{ path: "settings", title: "Settings", permission: "view", icon: Settings2, List: Settings }],
+  [
+    { path: "settings", title: "Settings", permission: "view", icon: Settings2, List: Settings },
+    { path: "manual", title: "Manual", permission: "view", icon: BookOpen, List: Manual },
+  ],
 ];
 
 const groupTitles = ["", "Applications", "Infrastructure", "Monitoring", "Access", ""];

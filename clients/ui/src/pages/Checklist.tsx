@@ -82,9 +82,14 @@ export default function Checklist(): ReactNode {
     <Section
       title="Get started"
       controls={
-        <button type="button" className="button" onClick={() => checklist.set("hidden")}>
-          Hide
-        </button>
+        <>
+          <Link href="/manual?page=guides/production" className="button">
+            Read the guide
+          </Link>
+          <button type="button" className="button" onClick={() => checklist.set("hidden")}>
+            Hide
+          </button>
+        </>
       }
     >
       <ul className="tasks" aria-label="First steps">

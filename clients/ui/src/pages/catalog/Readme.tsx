@@ -1,6 +1,7 @@
 import Markdown from "markdown-to-jsx/react";
 import type { ReactElement, ReactNode } from "react";
 import { isWebLink } from "../../model/catalog";
+import "../../styles/markdown.css";
 
 function Heading({ children }: { children: ReactNode }): ReactElement {
   return <h3>{children}</h3>;
