@@ -220,6 +220,37 @@ services:
   await docker("rm", "-f", "behind");
 });
 
+test("a conversion asks about a stopped service, and notices a recreated container", async ({
+  page,
+}, testInfo) => {
+  const directory = testInfo.outputPath("queue");
+  await mkdir(directory, { recursive: true });
+  const service = "{ image: busybox, init: true, command: sleep 1d }";
+  await writeFile(`${directory}/compose.yaml`, `services:\n  worker: ${service}\n  db: ${service}\n`);
+  const compose = (...args: string[]) => docker("compose", "--project-directory", directory, ...args);
+  await compose("up", "--detach", "worker");
+  await page.goto("stacks/queue?tab=configure");
+  await page.getByRole("link", { name: "Convert to a stack" }).click();
+  await page.getByLabel("Upload files").setInputFiles(`${directory}/compose.yaml`);
+  await expect(page.getByLabel("Content of compose.yaml")).toContainText("worker");
+  await button(page, "Review").click();
+  await compose("up", "--detach", "--force-recreate", "worker");
+  await page.getByLabel("db is not running").selectOption("start");
+  await submit(page, "Convert", confirming("queue"));
+  await expect(dialogOf(page)).toContainText("containers have changed since this review began");
+  await button(dialogOf(page), "Cancel").click();
+  await page.reload();
+  await button(page, "Review").click();
+  await page.getByLabel("db is not running").selectOption("start");
+  await complete(page, "Convert", confirming("queue"));
+  await expect
+    .poll(async () =>
+      (await docker("ps", "--filter=name=queue", "--format={{.Names}}")).match(/^[^.\n]+/gm)?.sort(),
+    )
+    .toEqual(["queue_db", "queue_worker"]);
+  drover("stack", "rm", "--force", "queue");
+});
+
 test("a registry needs no users", async ({ page }) => {
   await page.goto("registries");
   await button(page, "Add registry").first().click();

@@ -92,10 +92,10 @@ interface Planned extends Pick<
   command: Action["command"];
   /** Shown below the plan. */
   diff?: (values: Texts) => ReactNode;
-  /** The plan is made again when this changes. */
+  /** The plan is recomputed when this changes. */
   source?: Store<StackFiles>;
   /** Runs after the user has confirmed the plan. */
-  prepare?: (context: Context) => Promise<unknown>;
+  prepare?: (context: Context, values: Texts) => Promise<unknown>;
   /** What `prepare` has left behind if the deployment fails. */
   afterFailure?: string;
   onDone?: () => void;
@@ -151,7 +151,7 @@ export function planned({
       // A refusal would come too late. What the plan has not shown can only result from the preparation.
       if (afterFailure && !consent.isForced && needsForce(deployment))
         throw new Error("Confirm the risks that the plan lists first.");
-      await prepare?.(context);
+      await prepare?.(context, values);
       const earlierBuilds = await buildsBefore(deployment);
       lastAttempt.set(earlierBuilds && { earlierBuilds, isWaiting: true });
       try {

@@ -7,7 +7,7 @@ import * as at from "./compose";
 const options = { version: "1.1", merge: true } as const;
 
 function parse(text: string) {
-  const document = parseDocument(text, options);
+  const document = parseDocument(text, { ...options, stringKeys: true });
   if (document.errors[0]) throw new Error(`The Compose file is not valid: ${document.errors[0].message}`);
   return document;
 }

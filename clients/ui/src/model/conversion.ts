@@ -15,12 +15,43 @@ interface Project {
   containers: Container[];
 }
 
+/** What the stack does with a service that does not run. */
+export type StartMode = "start" | "once" | "stopped";
+
 const extraFile = "compose.converted.yaml";
 
 function isAwaited(service: string, all: Container[]): boolean {
   return all
     .flatMap(({ Labels }) => Labels["com.docker.compose.depends_on"]?.split(",") ?? [])
     .some((each) => each.startsWith(`${service}:service_completed_successfully`));
+}
+
+function isStopped(containers: Container[]): boolean {
+  return containers.every(({ State }) => ["exited", "created"].includes(State));
+}
+
+/** Returns the value that the last file gives this key of the service. */
+function lastValue(source: Source, service: string, ...inner: string[]): unknown {
+  return filesOfService(source, service)
+    .map((name) => readValue(source.Files[name] ?? "", ["services", service, ...inner]))
+    .findLast((value) => value !== undefined);
+}
+
+function countKey(source: Source, service: string): string[] {
+  return lastValue(source, service, "scale") === undefined ? ["deploy", "replicas"] : ["scale"];
+}
+
+/** Returns the last file of the service, with this value. */
+function withValue(source: Source, service: string, inner: string[], value: string | number): Texts {
+  const last = filesOfService(source, service).at(-1) ?? "";
+  return { [last]: setValue(source.Files[last] ?? "", ["services", service, ...inner], value) };
+}
+
+function withStartMode(source: Source, service: string, mode?: StartMode): Texts {
+  if (mode === "stopped") return withValue(source, service, countKey(source, service), 0);
+  // A stack restarts a service that has ended, unless the file says otherwise.
+  const endsForGood = /^(no|false|on-failure)/.test(String(lastValue(source, service, "restart")));
+  return mode === "once" && !endsForGood ? withValue(source, service, ["restart"], "no") : {};
 }
 
 function targetOf(item: unknown): string {
@@ -45,7 +76,7 @@ function meansVolume(source: Source, project: string, key: string, volume?: stri
   return !!name?.includes("$") || volume === (name ?? (external ? key : `${project}_${key}`));
 }
 
-function adaptService(source: Source, project: Project, service: string, containers: Container[]): Texts {
+function adaptService(source: Source, project: string, service: string, containers: Container[]): Texts {
   const files = { ...source.Files };
   const names = filesOfService(source, service);
   const [container] = containers;
@@ -86,7 +117,7 @@ function adaptService(source: Source, project: Project, service: string, contain
     const given = written.findLast((each) => targetOf(each) === mount.Destination)?.source;
     if (mount.Type === "bind") {
       if (given !== mount.Source) remount(mount, mount.Source);
-    } else if (!given || isDirectory(given) || !meansVolume(source, project.name, given, mount.Name)) {
+    } else if (!given || isDirectory(given) || !meansVolume(source, project, given, mount.Name)) {
       if (isAnonymous(mount) && containers.length > 1)
         throw new Error(
           `Each replica of ${service} has its own anonymous volume at ${mount.Destination}. Scale it to one first.`,
@@ -108,21 +139,9 @@ function adaptService(source: Source, project: Project, service: string, contain
     const path = pathOf("deploy", "placement", "constraints");
     edit(last, (text) => changeList(text, path, (item) => item === constraint, [constraint]));
   }
-  // A server that was stopped can exit with 0 too.
-  const isJob =
-    containers.every(({ Status }) => Status.startsWith("Exited (0)")) &&
-    (isAwaited(service, project.containers) ||
-      names.some((name) => /^(no|false)$/.test(String(readValue(files[name] ?? "", pathOf("restart"))))));
-  const replicas = names
-    .map((name) => readValue(files[name] ?? "", pathOf("deploy", "replicas")))
-    .findLast(Boolean);
-  const isStopped = !isJob && containers.every(({ State }) => ["exited", "created"].includes(State));
-  if (isStopped || (!has("scale") && containers.length !== Number(replicas ?? 1))) {
-    const path = has("scale") ? pathOf("scale") : pathOf("deploy", "replicas");
-    edit(last, (text) => setValue(text, path, isStopped ? 0 : containers.length));
-  }
-  // A stack restarts a service that has ended, unless the file says otherwise.
-  if (isJob && !has("restart")) edit(last, (text) => setValue(text, pathOf("restart"), "no"));
+  const count = countKey(source, service);
+  if (containers.length !== Number(lastValue(source, service, ...count) ?? 1))
+    edit(last, (text) => setValue(text, pathOf(...count), containers.length));
   // The browser has no sources to build from.
   if (has("build")) {
     if (!has("image")) edit(last, (text) => setValue(text, pathOf("image"), container.Image));
@@ -153,51 +172,98 @@ export function activeProfiles(source: Source, containers: Container[]): string[
   return [...new Set(profiles)];
 }
 
-/** Returns the files that define the service: the Compose files, or else those that they include. */
-function sourceOf(source: Source, service: string): Source {
-  if (filesOfService(source, service).length > 0) return source;
+function includedBy(source: Source): Source {
   const isIncluded = (name: string) =>
     /\.ya?ml$/.test(name) && source.ComposeFiles.some((each) => source.Files[each]?.includes(name));
   return { ...source, ComposeFiles: Object.keys(source.Files).filter(isIncluded) };
 }
 
-function adaptAll(source: Source, name: string, containers: Container[]): Source {
+/** Returns the files that define the service: the Compose files, or else those that they include. */
+function sourceOf(source: Source, service: string): Source {
+  return filesOfService(source, service).length > 0 ? source : includedBy(source);
+}
+
+/** Returns the services that the stack would start, but that have no container. */
+function absentServices(source: Source, containers: Container[]): string[] {
+  const profiles = activeProfiles(source, containers);
+  const isStarted = (service: string) => {
+    const own = sourceOf(source, service);
+    const needed = lastValue(own, service, "profiles") as string[] | undefined;
+    if (String(lastValue(own, service, ...countKey(own, service))) === "0") return false;
+    return !needed?.length || needed.some((each) => profiles.includes(each));
+  };
+  return servicesWithoutContainers(source, containers).filter(isStarted);
+}
+
+function servicesWithoutContainers(source: Source, containers: Container[]): string[] {
+  const all = new Set([...keysOf(source, "services"), ...keysOf(includedBy(source), "services")]);
+  return [...all].filter((each) => !containersByService(containers).has(each));
+}
+
+/** Throws if the service needs something that only a container of it could tell. */
+function requireLocated(source: Source, service: string, isStarted: boolean): void {
+  const relative = Object.keys(readSettings(source, service).mounts)
+    .map((line) => splitMount(line).source)
+    .find((each) => /^[.~$]/.test(each));
+  const isBuilt = isStarted && lastValue(source, service, "build") !== undefined;
+  if (!relative && !isBuilt) return;
+  const unknown = relative ? `the path and node of ${relative} are` : "its image is";
+  throw new Error(
+    `The service ${service} has no container, so ${unknown} not known. Run “docker compose create ${service}” first, or remove the service from the file.`,
+  );
+}
+
+function isAwaitedJob(service: string, all: Container[]): boolean {
+  const own = containersByService(all).get(service);
+  return !!own && isStopped(own) && isAwaited(service, all);
+}
+
+/** Returns the services whose mode the user has to choose: a stopped server looks like a job that has ended. */
+export function idleServices(Files: Texts, containers: Container[]): string[] {
+  const stopped = [...containersByService(containers)]
+    .filter(([service, own]) => isStopped(own) && !isAwaitedJob(service, containers))
+    .map(([service]) => service);
+  return [...stopped, ...absentServices({ Files, ComposeFiles: projectFiles(containers) }, containers)];
+}
+
+function adaptAll(source: Source, project: Project, modes: Record<string, StartMode>): Source {
   const Files = { ...source.Files };
+  const { containers } = project;
+  const own = (service: string) => sourceOf({ ...source, Files }, service);
+  const absent = absentServices(source, containers);
+  for (const service of servicesWithoutContainers(source, containers))
+    requireLocated(own(service), service, absent.includes(service));
   const byService = containersByService(containers);
-  for (const [service, own] of byService)
-    Object.assign(
-      Files,
-      adaptService(sourceOf({ ...source, Files }, service), { name, containers }, service, own),
-    );
-  // The project was started without these services.
-  for (const service of keysOf(source, "services").filter((each) => !byService.has(each))) {
-    const names = filesOfService(source, service);
-    const path = (...inner: string[]) => ["services", service, ...inner];
-    if (names.some((each) => readValue(Files[each] ?? "", path("profiles")))) continue;
-    for (const last of names.slice(-1))
-      Files[last] = setValue(Files[last] ?? "", path("deploy", "replicas"), 0);
+  for (const [service, replicas] of byService)
+    Object.assign(Files, adaptService(own(service), project.name, service, replicas));
+  for (const service of [...byService.keys(), ...absent]) {
+    const mode = isAwaitedJob(service, containers) ? "once" : modes[service];
+    Object.assign(Files, withStartMode(own(service), service, mode));
   }
   return { ...source, Files };
 }
 
 /** Throws if the files cannot be those of the project. */
-export function adaptedSource(Files: Texts, project: string, containers: Container[]): Source {
+export function adaptedSource(
+  Files: Texts,
+  name: string,
+  containers: Container[],
+  modes: Record<string, StartMode> = {},
+): Source {
   const ComposeFiles = projectFiles(containers);
-  const missing = ComposeFiles.find((name) => !Files[name]?.trim());
+  const missing = ComposeFiles.find((file) => !Files[file]?.trim());
   if (missing) throw new Error(`The project was started from ${missing}. Upload or paste that file.`);
-  if (containers.every(({ State }) => ["exited", "created"].includes(State)))
-    throw new Error(
-      "Start the project first. Otherwise its stopped services cannot be told from the others.",
-    );
+  if (isStopped(containers))
+    throw new Error("Start the project first, so that its containers can be compared with the files.");
   try {
-    return adaptAll({ Files, ComposeFiles }, project, containers);
+    return adaptAll({ Files, ComposeFiles }, { name, containers }, modes);
   } catch (error) {
     if (!(error instanceof Error) || error.message !== unsupported) throw error;
   }
   // Anchors can share a line between services, so the changes go into a file that overrides the others.
   const text = keysOf({ Files, ComposeFiles }, "services").map((service) => {
     const isBuilt = ComposeFiles.some(
-      (name) => readValue(Files[name] ?? "", ["services", service, "build"]) !== undefined,
+      (file) => readValue(Files[file] ?? "", ["services", service, "build"]) !== undefined,
     );
     const resets = isBuilt && containersByService(containers).has(service) ? "    build: !reset null\n" : "";
     return `  ${JSON.stringify(service)}:\n    x-converted: true\n${resets}`;
@@ -206,5 +272,5 @@ export function adaptedSource(Files: Texts, project: string, containers: Contain
     Files: { ...Files, [extraFile]: `services:\n${text.join("")}` },
     ComposeFiles: [...ComposeFiles, extraFile],
   };
-  return adaptAll(source, project, containers);
+  return adaptAll(source, { name, containers }, modes);
 }

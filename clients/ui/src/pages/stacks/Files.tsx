@@ -35,6 +35,8 @@ export function review(
     stack: name,
     verb: "deploy",
     version: draft.base,
+    // A conversion that is completed here must not update the images either.
+    query: draft.selection && { "resolve-image": "never" },
     body: { ...(isFromGit ? {} : editedSource(saved, files)), Variables },
   });
   const variables = Object.keys(Variables).join(", ");
@@ -66,6 +68,7 @@ export function review(
           name,
           !isFromGit && option("-c", saved.ComposeFiles ?? "compose.yaml"),
           !isFromGit && option("--env-file", saved.EnvFiles),
+          option("--resolve-image", draft.selection && "never"),
           option("-m", message),
           option("--on-failure", chosen(onFailure)),
         ),
