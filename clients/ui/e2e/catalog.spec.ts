@@ -317,6 +317,31 @@ test("a stack from Git is read-only, and syncs", async ({ page }) => {
   await removeStack(page, "site");
 });
 
+test("a new stack from Git asks for its variables", async ({ page }) => {
+  const labels = "labels: { a: '${GREETING}', b: '${DB_PASSWORD:?}', c: '${LEVEL:-info}' }";
+  repository.commit({
+    "asked/compose.yaml": `services:\n  web: { image: busybox, init: true, command: sleep 1d, ${labels} }\n`,
+  });
+  await page.goto("stacks?new=Git");
+  const fields = {
+    Name: "asked",
+    Repository: `${repository.url}#main:asked`,
+    "CA certificate": repository.ca,
+  };
+  for (const [label, value] of Object.entries(fields))
+    await page.getByLabel(label, { exact: true }).fill(value);
+  await button(page, "Review").click();
+  await page.getByLabel("DB_PASSWORD", { exact: true }).fill("a$b");
+  await page.getByLabel("GREETING", { exact: true }).fill("hello");
+  await expect(page.getByLabel("LEVEL")).toHaveCount(0);
+  await button(page, "Review").click();
+  await complete(page, "Deploy");
+  await expectDeployed(page, 1);
+  const format = "{{with .Spec.TaskTemplate.ContainerSpec.Labels}}{{.a}} {{.b}} {{.c}}{{end}}";
+  expect(await docker("service", "inspect", "--format", format, "asked_web")).toBe("hello a$b info");
+  await removeStack(page, "asked");
+});
+
 test("a build shows its output, also when it fails", async ({ page }) => {
   repository.commit({
     "built/compose.yaml": sleeper("built").replace("image: busybox", "build: ."),

@@ -4,7 +4,7 @@ import { keepPreviousData, useQuery, type UseQueryResult } from "@tanstack/react
 import { changedNames, noFiles, pathsKept, type Consent } from "../model/deploy";
 import type { ExportedStack, Plan, Stack as StackRecord, StackFiles } from "./drover";
 import { listBuilds } from "./builds";
-import { ApiError, get, path, post, type Query } from "./client";
+import { ApiError, get, messageOf, path, post, type Query } from "./client";
 import { queryClient } from "./queries";
 
 export interface Deployment {
@@ -71,6 +71,14 @@ export function usePlan(deployment: Deployment, enabled = true): UseQueryResult<
     gcTime: 0,
     enabled,
   });
+}
+
+/** Returns the warnings of a dry run, or its error. */
+export function planMessages(deployment: Deployment): Promise<string[]> {
+  return request(deployment, { "dry-run": 1 }).then(
+    (plan) => plan.Warnings ?? [],
+    (error: unknown) => [messageOf(error)],
+  );
 }
 
 /** Tells from the plan that is shown. */

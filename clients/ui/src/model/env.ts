@@ -37,7 +37,16 @@ export function parseEnv(
 
 /** Reads a form's text. A reference that a variable has `before` stays, because it may mean a stack's variable. */
 export function editedEnv(text: string, before: Texts): Texts {
-  return parseEnv(text, (name, reference) => !before[name]?.includes(reference));
+  const after = parseEnv(text, (name, reference) => !before[name]?.includes(reference));
+  for (const [name, value] of Object.entries(after)) {
+    const reference = `\${${name}}`;
+    const user = Object.keys(after).find((each) => each !== name && after[each]?.includes(reference));
+    if (user && before[name] === reference && value !== reference)
+      throw new Error(
+        `${user} would keep the old value, because its ${reference} means the stack's variable. Change ${name} under Files instead, in the variables or in .env.`,
+      );
+  }
+  return after;
 }
 
 /** Returns text from which parseEnv() reads the same. */
@@ -65,4 +74,17 @@ export function neededVariables(files: Texts): string[] {
     ])
     .flatMap((match) => match[1] ?? match[2] ?? []);
   return [...new Set(used)].filter((name) => !set.includes(name));
+}
+
+/** Returns the variables that Compose's warnings and errors say have no value. */
+export function unsetVariables(messages: string[]): string[] {
+  const found = messages
+    .join("\n")
+    .matchAll(/The "(\w+)" variable is not set|required variable (\w+) is missing/g);
+  return [...new Set([...found].flatMap((match) => match[1] ?? match[2] ?? []))];
+}
+
+/** Returns whether a form should mask the value of this variable. */
+export function looksSecret(name: string): boolean {
+  return /pass|secret|token|key/i.test(name);
 }

@@ -5,6 +5,7 @@ import { FormField } from "../../components/FormField";
 import { Boundary } from "../../components/states";
 import { None } from "../../components/values";
 import { without } from "../../model/deploy";
+import { looksSecret } from "../../model/env";
 
 const Editor = lazy(() => import("../../components/Editor"));
 
@@ -70,7 +71,7 @@ export function FileSet({
   const fixed = composeFiles?.length ? composeFiles : names.slice(0, 1);
   const [wanted, setWanted] = useState("");
   const shown = [wanted, ...fixed, ...names].find((name) => names.includes(name)) ?? "";
-  const isMasked = (name: string) => secrets?.includes(name) || /pass|secret|token|key/i.test(name);
+  const isMasked = (name: string) => secrets?.includes(name) || looksSecret(name);
   return (
     <div className="file-set">
       <div className="file-list">

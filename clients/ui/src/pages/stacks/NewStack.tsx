@@ -1,113 +1,30 @@
 import { useState, type ReactElement } from "react";
-import { currentAction, type Action, type Field } from "../../actions/action";
-import { gitFields } from "../../actions/catalogs";
+import { currentAction } from "../../actions/action";
 import { convertProject } from "../../actions/convert";
-import { planned } from "../../actions/deploy";
 import { firstAdditions } from "../../actions/firstDeploy";
 import { useBackupTargets } from "../../api/queries";
 import type { Texts } from "../../api/types";
 import { goTo, linkTo, useParameter } from "../../app/location";
 import { FormField } from "../../components/FormField";
 import { Choice } from "../../components/buttons";
-import { Body, Page } from "../../components/Page";
+import { Page } from "../../components/Page";
 import { Failure, Warning } from "../../components/states";
-import { Command } from "../../components/values";
-import { docker, option, withoutCredentials } from "../../model/commands";
-import { withVariables, noFiles } from "../../model/deploy";
-import { neededVariables, parseEnv } from "../../model/env";
+import { noFiles } from "../../model/deploy";
+import { neededVariables } from "../../model/env";
 import { projectFiles } from "../../model/conversion";
-import { overrideNames, unusedFiles } from "../../model/stackSettings";
+import { unusedFiles } from "../../model/stackSettings";
 import { isProject } from "../../model/stacks";
+import { example, locateUploads, type Upload } from "../../model/uploads";
 import { review } from "./Files";
 import { FileSet } from "./FileSet";
+import { useGitSource } from "./GitSource";
 import { useDraft, type Draft } from "./useDraft";
 import { useStacks } from "./useStacks";
 
-const example = `services:
-  web:
-    image: nginx:alpine
-    ports:
-      - 8080:80
-`;
-
-const fields: Record<string, Field> = {
-  ...gitFields,
-  file: { label: "Compose file", placeholder: "compose.yaml" },
-  poll: { label: "Poll", placeholder: "1m", hint: "How often new commits are deployed, or “off”." },
-  variables: { label: "Variables", kind: "lines", placeholder: "NAME=VALUE", hint: "They stay outside Git." },
-};
-
-function gitCommand(name: string, { url = "", secret, ca, file, poll }: Texts): string {
-  return docker(
-    "drover stack deploy",
-    name || "NAME",
-    "--git",
-    withoutCredentials(url) || "URL",
-    option("-c", file),
-    option("--secret", secret),
-    ca && ["--ca", "ca.pem"],
-    option("--poll", poll),
-  );
-}
-
-function reviewGit(name: string, values: Texts): Action {
-  const { url, secret, ca, file, poll, variables = "" } = values;
-  const Git = {
-    URL: url?.trim(),
-    Secret: secret,
-    CA: ca,
-    Files: file ? [file] : undefined,
-    Poll: poll || undefined,
-  };
-  const Variables = parseEnv(variables);
-  return planned({
-    label: "Deploy",
-    title: `Deploy ${name}`,
-    deployment: { stack: name, verb: "deploy", version: 0, body: { Git, Variables } },
-    command: () => withVariables(gitCommand(name, values), Variables),
-    onDone: () => goTo(linkTo("stacks", name)),
-  });
-}
-
 const maxUpload = 512 * 1024;
 
-/** Returns the name under which Compose reads an uploaded file of a new stack. */
-function usualName(name: string, uploads: Texts, files: Texts): string {
-  if (overrideNames.includes(name)) return "compose.override.yaml";
-  // A file that the present one includes keeps its name.
-  const candidates = Object.keys(uploads).filter(
-    (each) =>
-      !overrideNames.includes(each) &&
-      /\.ya?ml$/.test(each) &&
-      !files["compose.yaml"]?.includes(each) &&
-      (files["compose.yaml"] === example || !/compose\.[^.]+\.ya?ml$/.test(each)),
-  );
-  const main =
-    Object.keys(uploads).find((each) => /^(docker-)?compose\.ya?ml$/.test(each)) ??
-    candidates.find((each) => /^(services|include):/m.test(uploads[each] ?? ""));
-  return name === main ? "compose.yaml" : name;
-}
-
-/** A browser sends no directory. Returns the one path with this name that the Compose files use, if there is one. */
-function pathOf(name: string, files: Texts): string | undefined {
-  // Compose also reads this one without a mention.
-  if (name === ".env") return undefined;
-  const words = Object.entries(files)
-    .filter(([each]) => /\.ya?ml$/.test(each))
-    .flatMap(([, text]) => text.replace(/^\s*#.*/gm, "").split(/[\s:"',[\]{}]+/))
-    .map((word) => word.replace(/^\.\//, ""))
-    .filter((word) => /^\w/.test(word) || word === name);
-  const paths = new Set(words.filter((word) => word === name || word.endsWith(`/${name}`)));
-  return paths.size === 1 && !paths.has(name) ? [...paths][0] : undefined;
-}
-
-/** An included file can have the name of the main one. It is the one that does not mention the path. */
-function includedPath(name: string, text: string, files: Texts): string | undefined {
-  const path = pathOf(name, files);
-  return path && !text.includes(path) ? path : undefined;
-}
-
-async function withUploads(files: Texts, chosen: File[], keepsNames: boolean): Promise<Texts> {
+/** Returns the texts by name. */
+async function readUploads(chosen: File[]): Promise<Texts> {
   if (chosen.reduce((total, file) => total + file.size, 0) > maxUpload)
     throw new Error("The files have more than 512 KiB. Deploy them with “docker drover stack deploy”.");
   const entries = chosen.map(async (file) => {
@@ -115,23 +32,14 @@ async function withUploads(files: Texts, chosen: File[], keepsNames: boolean): P
     if (text.includes("\uFFFD")) throw new Error(`${file.name} is not text in UTF-8.`);
     return [file.name, text] as const;
   });
-  const uploads = Object.fromEntries(await Promise.all(entries));
-  const renamed = Object.entries(uploads).map(
-    ([name, text]) =>
-      [
-        (/compose\./.test(name) ? includedPath(name, text, files) : pathOf(name, { ...files, ...uploads })) ??
-          (keepsNames ? name : usualName(name, uploads, files)),
-        text,
-      ] as const,
-  );
-  return { ...files, ...Object.fromEntries(renamed) };
+  return Object.fromEntries(await Promise.all(entries));
 }
 
 export default function NewStack(): ReactElement {
   const [source, setSource] = useParameter("new");
   const [project] = useParameter("convert");
   const [name, setName] = useState(project);
-  const [git, setGit] = useState<Texts>({});
+  const git = useGitSource(name);
   const [error, setError] = useState<unknown>();
   const existing = useStacks().find((each) => each.name === name);
   const ComposeFiles = project ? projectFiles(existing?.containers ?? []) : [];
@@ -146,9 +54,23 @@ export default function NewStack(): ReactElement {
     save();
     goTo(linkTo("stacks", name));
   };
+  const [unplaced, setUnplaced] = useState<Upload[]>([]);
+  const upload = async (chosen: File[]) => {
+    const uploads = locateUploads(draft.files, await readUploads(chosen), !!project);
+    const placed = uploads
+      .filter(({ paths }) => paths.length === 1)
+      .map(({ paths: [path = ""], text }) => [path, text] as const);
+    save({ ...draft, files: { ...draft.files, ...Object.fromEntries(placed) } });
+    setUnplaced((earlier) => [...earlier, ...uploads.filter(({ paths }) => paths.length > 1)]);
+  };
+  const place = (chosen: Upload, path: string) => {
+    save({ ...draft, files: { ...draft.files, [path]: chosen.text } });
+    setUnplaced(unplaced.filter((each) => each !== chosen));
+  };
   const open = () => {
     setError(undefined);
     try {
+      if (unplaced[0] && source !== "Git") throw new Error(`Choose the path of ${unplaced[0].name} first.`);
       if (existing && isProject(existing) && source !== "Git") {
         if (name !== project)
           throw new Error(`${name} is a Compose project. Convert it on its own page, under Configure.`);
@@ -156,18 +78,14 @@ export default function NewStack(): ReactElement {
         return currentAction.set(convertProject({ ...draft, ...existing, keep, onDone }));
       }
       if (existing) throw new Error(`The stack ${name} exists already. Edit it on its own page.`);
-      currentAction.set(
-        source === "Git"
-          ? reviewGit(name, git)
-          : review(
-              name,
-              { ...noFiles, ...draft.selection },
-              draft,
-              false,
-              onDone,
-              project ? undefined : firstAdditions(name, draft.files, targets),
-            ),
-      );
+      if (source === "Git") return void git.review().catch(setError);
+      // Only the containers tell where the data is, unless the files were adapted before their removal.
+      if (project && !draft.selection)
+        throw new Error(
+          `${project} has no containers. Start it with “docker compose up -d”, and review it again.`,
+        );
+      const additions = project ? undefined : firstAdditions(name, draft.files, targets);
+      currentAction.set(review(name, { ...noFiles, ...draft.selection }, draft, false, onDone, additions));
     } catch (failure) {
       setError(failure);
     }
@@ -196,16 +114,15 @@ export default function NewStack(): ReactElement {
                 className="unseen"
                 onChange={({ target }) => {
                   setError(undefined);
-                  withUploads(draft.files, [...(target.files ?? [])], !!project).then(
-                    (files) => save({ ...draft, files }),
-                    setError,
-                  );
+                  upload([...(target.files ?? [])]).catch(setError);
                   target.value = "";
                 }}
               />
             </label>
           )}
-          <button className="button primary">Review</button>
+          <button className="button primary" disabled={git.isReading}>
+            {git.isReading ? "Reading the repository" : "Review"}
+          </button>
         </div>
         {project && (
           <p className="toolbar muted">
@@ -213,6 +130,16 @@ export default function NewStack(): ReactElement {
             before you confirm the review.
           </p>
         )}
+        {unplaced.map((each, index) => (
+          <div key={index} className="toolbar" role="group" aria-label={`Path of ${each.name}`}>
+            The uploaded {each.name} is:
+            {each.paths.map((path) => (
+              <button key={path} type="button" className="button mono" onClick={() => place(each, path)}>
+                {path}
+              </button>
+            ))}
+          </div>
+        ))}
         {unused.length > 0 && (
           <Warning>
             The services in {unused.join(", ")} are not deployed.{" "}
@@ -220,21 +147,7 @@ export default function NewStack(): ReactElement {
           </Warning>
         )}
         {error !== undefined && <Failure error={error} />}
-        {source === "Git" && (
-          <Body>
-            <div className="fields">
-              {Object.entries(fields).map(([key, field]) => (
-                <FormField
-                  key={key}
-                  field={field}
-                  value={git[key] ?? ""}
-                  onChange={(value) => setGit({ ...git, [key]: value })}
-                />
-              ))}
-              <Command text={gitCommand(name, git)} />
-            </div>
-          </Body>
-        )}
+        {source === "Git" && git.form}
       </form>
       {source !== "Git" && (
         <FileSet

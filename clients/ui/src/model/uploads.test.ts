@@ -1,0 +1,24 @@
+import { expect, test } from "vitest";
+import { example, locateUploads } from "./uploads";
+
+const pathsOf = (main: string, name: string, text = "A=1") =>
+  locateUploads({ "compose.yaml": main }, { [name]: text }, false)[0]?.paths;
+
+test("a file gets the path that the Compose file names", () => {
+  expect(pathsOf("volumes: [./conf/nginx.conf:/etc/nginx/nginx.conf]", "nginx.conf")).toEqual([
+    "conf/nginx.conf",
+  ]);
+  expect(pathsOf(example, ".env")).toEqual([".env"]);
+  expect(pathsOf(example, "docker-compose.yml", "services:")).toEqual(["compose.yaml"]);
+});
+
+test("a name that fits several paths is left to the user", () => {
+  expect(pathsOf("env_file: backend/.env", ".env")).toEqual([".env", "backend/.env"]);
+  const main = "include: [db/compose.yaml, cache/compose.yaml]";
+  expect(pathsOf(main, "compose.yaml", "services:")).toEqual([
+    "compose.yaml",
+    "db/compose.yaml",
+    "cache/compose.yaml",
+  ]);
+  expect(pathsOf(main, "compose.yaml", `${main}\n# edited`)).toEqual(["compose.yaml"]);
+});

@@ -1,0 +1,60 @@
+// Finds the paths of uploaded files among a stack's, because a browser sends only their names.
+
+import type { Texts } from "../api/types";
+import { overrideNames } from "./stackSettings";
+
+export const example = `services:
+  web:
+    image: nginx:alpine
+    ports:
+      - 8080:80
+`;
+
+export interface Upload {
+  name: string;
+  text: string;
+  /** The user has to choose if there are several. */
+  paths: string[];
+}
+
+/** Returns the name under which Compose reads an uploaded file of a new stack. */
+function usualName(name: string, uploads: Texts, files: Texts): string {
+  if (overrideNames.includes(name)) return "compose.override.yaml";
+  // A file that the present one includes keeps its name.
+  const candidates = Object.keys(uploads).filter(
+    (each) =>
+      !overrideNames.includes(each) &&
+      /\.ya?ml$/.test(each) &&
+      !files["compose.yaml"]?.includes(each) &&
+      (files["compose.yaml"] === example || !/compose\.[^.]+\.ya?ml$/.test(each)),
+  );
+  const main =
+    Object.keys(uploads).find((each) => /^(docker-)?compose\.ya?ml$/.test(each)) ??
+    candidates.find((each) => /^(services|include):/m.test(uploads[each] ?? ""));
+  return name === main ? "compose.yaml" : name;
+}
+
+/** Returns the paths with this name that the Compose files use. */
+function mentionedPaths(name: string, sets: Texts[]): string[] {
+  const words = sets
+    .flatMap((files) => Object.entries(files))
+    .filter(([each]) => /\.ya?ml$/.test(each))
+    .flatMap(([, text]) => text.replace(/^\s*#.*/gm, "").split(/[\s:"',[\]{}]+/))
+    .map((word) => word.replace(/^\.\//, ""));
+  return [
+    ...new Set(words.filter((word) => word === name || (/^\w/.test(word) && word.endsWith(`/${name}`)))),
+  ];
+}
+
+/** `uploads` has the texts by name. Unless `keepsNames` is set, Compose files get their usual names. */
+export function locateUploads(files: Texts, uploads: Texts, keepsNames: boolean): Upload[] {
+  return Object.entries(uploads).map(([name, text]) => {
+    const mentioned = mentionedPaths(name, [files, uploads]);
+    // A file does not include itself.
+    const inner = mentioned.filter((path) => path !== name && !text.includes(path));
+    // Compose reads these without a mention.
+    const isAtTop = inner.length === 0 || mentioned.includes(name) || /^\.env$|compose\./.test(name);
+    const top = keepsNames ? name : usualName(name, uploads, files);
+    return { name, text, paths: isAtTop ? [top, ...inner] : inner };
+  });
+}
