@@ -117,6 +117,7 @@ export function ofStack(
   saved: StackFiles,
   key: string,
   latest: Store<StackFiles>,
+  volumes: string[],
 ): Configurable {
   const current = readSettings(saved, key);
   const edited = (form: Form, values: Texts) => {
@@ -125,7 +126,7 @@ export function ofStack(
     const taken = Object.keys(changes).find((name) => now[name] !== current[form.mapping][name]);
     if (taken !== undefined || filesOfService(latest.get(), key).length === 0)
       throw new Error(`Someone else has changed ${taken ?? key} meanwhile. Open this form again to see it.`);
-    return editSettings(latest.get(), key, form.mapping, changes);
+    return editSettings(latest.get(), key, form.mapping, changes, { stack: record.Name, names: volumes });
   };
 
   const dialogOf = (form: Form): Action => {

@@ -246,7 +246,8 @@ export function mountsForm(mounts: Texts): Form {
   return {
     label: "Volumes",
     subject: "the volumes",
-    description: "A new name creates a volume. Removing a row deletes no data.",
+    description:
+      "The name of an existing volume mounts its data, and a new name creates an empty one. Removing a row deletes no data.",
     mapping: "mounts",
     fields: {
       text: {

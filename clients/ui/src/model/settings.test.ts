@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import type { Container } from "../api/types";
 import { fieldOf } from "./complaints";
-import { activeProfiles, adaptedSource } from "./conversion";
+import { activeProfiles, adaptedSource, idleServices } from "./conversion";
 import { editedEnv, envItems } from "./env";
 import { formatMemory, parseCpus, parseMemory } from "./limits";
 import { matchingLines } from "./logs";
@@ -24,6 +24,17 @@ describe("a form edits a Compose file", () => {
     expect(edit(text, "mounts", { "./a:/a": null, "data:/da$ta:ro": "on" })).toBe(
       `${head}    volumes:\n${long}      - data:/da$$ta:ro\nvolumes:\n  old:\n  data:\n`,
     );
+  });
+
+  test("the name of an existing volume means that volume", () => {
+    const text = `${head}    volumes: [data:/d]\nvolumes:\n  data:\n`;
+    const known = { stack: "shop", names: ["shop_data", "restored", "old", "shop_old"] };
+    const edited = (changes: Changes) =>
+      editSettings(source(text), "web", "mounts", changes, known)["compose.yaml"];
+    expect(edited({ "data:/d": null, "restored:/d": "on" })).toContain("  restored:\n    external: true\n");
+    expect(edited({ "old:/o": "on" })).not.toContain("external");
+    expect(edited({ "shop_data:/e": "on" })).toMatch(/[ "]data:\/e[^]*volumes:\n {2}data:\n$/);
+    expect(edited({ "data:/d": null, "shop_data:/d": "on" })).toBe(text);
   });
 
   test("the last item takes its key with it", () => {
@@ -165,16 +176,27 @@ describe("a converted project", () => {
     expect(Files["compose.converted.yaml"]?.match(/- \/srv\/up:\/up/g)).toHaveLength(2);
   });
 
-  test("does not repeat a job that has ended, or start what does not run", () => {
-    const text = `${head}  job:\n    image: j\n  db:\n    image: d\n  spare:\n    image: s\n`;
+  test("asks what to do with the services that do not run, except for a job that others wait for", () => {
+    const text = `${head}  job:\n    image: j\n  db:\n    image: d\n  init:\n    image: i\n  spare:\n    image: s\n`;
+    const unasked = "  tool:\n    profiles: [tools]\n  off:\n    scale: 0\n";
     const ended = (service: string) => ({ ...container([], service), State: "exited", Status: "Exited (0)" });
     const web = container([]);
     web.Labels["com.docker.compose.depends_on"] = "job:service_completed_successfully:false";
-    const none = "    deploy:\n      replicas: 0\n";
-    expect(adapt(text, web, ended("job"), ended("db"))).toBe(
-      `${head}  job:\n    image: j\n    restart: "no"\n  db:\n    image: d\n${none}  spare:\n    image: s\n${none}`,
-    );
+    const [files, all] = [
+      { "compose.yaml": text + unasked },
+      [web, ended("job"), ended("db"), ended("init")],
+    ];
+    expect(idleServices(files, all)).toEqual(["db", "init", "spare"]);
+    const once = `    restart: "no"\n`;
+    expect(adaptedSource(files, "shop", all, { db: "start", init: "once", spare: "stopped" }).Files).toEqual({
+      "compose.yaml": `${head}  job:\n    image: j\n${once}  db:\n    image: d\n  init:\n    image: i\n${once}  spare:\n    image: s\n    deploy:\n      replicas: 0\n${unasked}`,
+    });
     expect(() => adapt(text, ended("web"))).toThrow("Start the project first");
+  });
+
+  test("is refused if only a missing container could tell a directory or an image", () => {
+    for (const rest of ["volumes: [./pg:/pg]", "volumes: ['${D}:/pg']\n    profiles: [a]", "build: ."])
+      expect(() => adapt(`${head}  db:\n    ${rest}\n`, container([]))).toThrow("docker compose create db");
   });
 
   test("resets a build that an anchor has", () => {
@@ -258,6 +280,7 @@ test("a .env means the same when it is pasted again, and a value keeps its own r
     URL: "u:two",
     OWN: "${PW}/b",
   });
+  expect(() => editedEnv("PW=two\nURL=u:${PW}", { PW: "${PW}", URL: "u:${PW}" })).toThrow("URL would keep");
   const passing = `${head}    environment: [PW]\n`;
   expect(edit(passing, "environment", { URL: "u:${PW}" })).toContain('"u:${PW}"');
 });

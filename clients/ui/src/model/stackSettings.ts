@@ -151,8 +151,36 @@ export function readSettings(saved: Source, service: string): Settings {
   };
 }
 
+/** The volumes that exist, and the stack whose name prefixes its own. */
+export interface KnownVolumes {
+  stack: string;
+  names: string[];
+}
+
+/** Returns the changes with the stack's own volumes, such as shop_data, named by their keys. */
+function withVolumeKeys(saved: Source, changes: Changes, { stack }: KnownVolumes): Changes {
+  const keys = keysOf(saved, "volumes");
+  const renamed = Object.entries(changes).map(([line, value]) => {
+    const { source } = splitMount(line);
+    const isOwn =
+      value !== null && !keys.includes(source) && keys.some((key) => source === `${stack}_${key}`);
+    return [isOwn ? line.slice(stack.length + 1) : line, value] as const;
+  });
+  // A line that is removed and added under its other name stays.
+  return Object.fromEntries(
+    renamed.filter(([line]) => renamed.filter(([each]) => each === line).length === 1),
+  );
+}
+
 /** Returns the files after the changes of one part. A new value goes into the service's last file. */
-export function editSettings(saved: Source, service: string, part: Part, changes: Changes): Texts {
+export function editSettings(
+  saved: Source,
+  service: string,
+  part: Part,
+  given: Changes,
+  volumes: KnownVolumes = { stack: "", names: [] },
+): Texts {
+  const changes = part === "mounts" ? withVolumeKeys(saved, given, volumes) : given;
   const files = { ...saved.Files };
   const names = filesOfService(saved, service);
   const inAll = (edit: (text: string) => string) => {
@@ -203,12 +231,14 @@ export function editSettings(saved: Source, service: string, part: Part, changes
       inLast((text) => replaceItem(text, pathOf("volumes"), isOld, itemOfRow(line, old)));
     }
     changeItems("volumes", mountOfItem, []);
-    const sources = added.map((line) => splitMount(line).source);
-    declare(
-      "volumes",
-      sources.filter((each) => !isDirectory(each)),
-      null,
-    );
+    const sources = added.map((line) => splitMount(line).source).filter((each) => !isDirectory(each));
+    const exists = (name: string) => volumes.names.includes(name);
+    for (const key of new Set(sources))
+      declare(
+        "volumes",
+        [key],
+        exists(key) && !exists(`${volumes.stack}_${key}`) ? { external: true } : null,
+      );
   } else if (part === "secrets") {
     changeItems("secrets", nameOfItem, added);
     declare("secrets", added, { external: true });

@@ -7,7 +7,7 @@ import * as forms from "../actions/forms";
 import { editContainer } from "../actions/recreate";
 import { useStackFiles } from "../api/deploy";
 import type { Stack as StackRecord, StackFiles } from "../api/drover";
-import { useBackupTargets, useContainers, useNetworks, useServices } from "../api/queries";
+import { useBackupTargets, useContainers, useNetworks, useServices, useVolumes } from "../api/queries";
 import { createStore } from "../api/store";
 import type { ContainerDetails, Service } from "../api/types";
 import { ActionButton } from "../components/buttons";
@@ -90,7 +90,15 @@ function Forms({ name, workload, choices, first, deployed }: FormsProps): ReactE
   );
 }
 
-function StackForms({ record, saved }: { record: StackRecord; saved: StackFiles }): ReactNode {
+function StackForms({
+  record,
+  saved,
+  volumes,
+}: {
+  record: StackRecord;
+  saved: StackFiles;
+  volumes: string[];
+}): ReactNode {
   const services = useServices().data;
   const [latest] = useState(() => createStore(saved));
   useEffect(() => latest.set(saved), [latest, saved]);
@@ -109,7 +117,7 @@ function StackForms({ record, saved }: { record: StackRecord; saved: StackFiles 
           )}
           <Forms
             name={`${record.Name}-${key}`}
-            workload={ofStack(record, saved, key, latest)}
+            workload={ofStack(record, saved, key, latest, volumes)}
             choices={choices}
             deployed={service && readSpec(service.Spec, {})}
           />
@@ -128,8 +136,17 @@ function StackForms({ record, saved }: { record: StackRecord; saved: StackFiles 
 }
 
 function OfStack({ record }: { record: StackRecord }): ReactElement {
+  const volumes = useVolumes();
   return (
-    <Loaded query={useStackFiles(record)}>{(saved) => <StackForms record={record} saved={saved} />}</Loaded>
+    <Loaded query={useStackFiles(record)}>
+      {(saved) => (
+        <Loaded query={volumes}>
+          {({ Volumes }) => (
+            <StackForms record={record} saved={saved} volumes={(Volumes ?? []).map(({ Name }) => Name)} />
+          )}
+        </Loaded>
+      )}
+    </Loaded>
   );
 }
 
