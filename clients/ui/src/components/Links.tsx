@@ -9,7 +9,9 @@ import { Shape } from "./Status";
 function certificateState(url: string, known?: Certificates): State | undefined {
   const host = /^https:\/\/([^:/]+)/.exec(url)?.[1];
   const order = known?.Orders.find(({ Host }) => Host === host);
-  if (!order || known?.Certificates.some(({ Hosts }) => Hosts.includes(order.Host))) return undefined;
+  const names = [host, host?.replace(/^[^.]+/, "*")];
+  if (!order || known?.Certificates.some(({ Hosts }) => Hosts.some((each) => names.includes(each))))
+    return undefined;
   return { tone: "warn", text: ["No trusted certificate yet", order.Reason].filter(Boolean).join(": ") };
 }
 

@@ -3,7 +3,7 @@ import { Link } from "wouter";
 import { sync, updateImages } from "../../actions/deploy";
 import { changeProject, changeStack, removeStack } from "../../actions/stacks";
 import { may } from "../../api/identity";
-import { useContainers, useIsClustered } from "../../api/queries";
+import { useContainers, useIsClustered, useServices } from "../../api/queries";
 import { goTo, linkTo } from "../../app/location";
 import { DataTable } from "../../components/DataTable";
 import { Links } from "../../components/Links";
@@ -133,10 +133,11 @@ function Details({ stack }: { stack: Stack }): ReactElement {
 
 export default function StackPage({ id }: { id: string }): ReactElement {
   const stack = useStacks().find((each) => each.name === id);
-  const { isLoading } = useStackRecords();
+  // Without its services, a stack would seem to be stopped.
+  const isLoading = [useStackRecords(), useServices()].some((each) => each.isLoading);
   return (
     <Loaded query={useContainers()}>
-      {() => (stack ? <Details stack={stack} /> : isLoading ? <Skeleton /> : <Missing kind="stack" />)}
+      {() => (isLoading ? <Skeleton /> : stack ? <Details stack={stack} /> : <Missing kind="stack" />)}
     </Loaded>
   );
 }
