@@ -1,4 +1,4 @@
-import { useState, type ReactElement } from "react";
+import { useMemo, useState, type ReactElement } from "react";
 import { changeContainers, newContainer, removeContainers, startShell } from "../../actions/containers";
 import { may } from "../../api/identity";
 import { useContainers } from "../../api/queries";
@@ -50,6 +50,11 @@ export function Containers(): ReactElement {
   const [earlier, setEarlier] = useParameter("earlier");
   const containers = useContainers(system !== "");
   const columns = useContainerColumns();
+  // The table would sort a new array again at every keystroke in the filter.
+  const rows = useMemo(
+    () => (containers.data ?? []).filter((each) => earlier || !isEndedTask(each)),
+    [containers.data, earlier],
+  );
   const [ids, setIds] = useState(new Set<string>());
   const selected = ids.size > 0 ? (containers.data?.filter((each) => ids.has(each.Id)) ?? []) : [];
   return (
@@ -69,10 +74,10 @@ export function Containers(): ReactElement {
       primary={newContainer}
     >
       <Loaded query={containers}>
-        {(rows) => (
+        {() => (
           <List
             label="Containers"
-            rows={earlier ? rows : rows.filter((each) => !isEndedTask(each))}
+            rows={rows}
             columns={columns}
             idOf={containerId}
             searchable={searchable}
