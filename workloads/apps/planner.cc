@@ -94,6 +94,19 @@ void Planner::checkVariables(const DeployRequest& request, const std::vector<std
 
 base::Task<> Planner::load(const DeployRequest& request, Draft& draft) {
   const docker::ComposeProject project = co_await sources_.read(request, draft);
+  try {
+    co_await interpret(request, project, draft);
+  } catch (const base::ApiError& error) {
+    // An image such as "app:" does not tell which variable is missing.
+    const std::string hint =
+        error.status() == 400 ? unsetVariablesHint(request.stack, draft.content.source) : "";
+    if (hint.empty()) throw;
+    throw base::ApiError(400, error.what() + hint);
+  }
+}
+
+base::Task<> Planner::interpret(const DeployRequest& request, const docker::ComposeProject& project,
+                                Draft& draft) {
   const LoadedProject loaded =
       co_await loadProject(site_.context.loop, composeProgram_, request.stack, project);
   for (const auto* each : {&project.warnings, &loaded.warnings})

@@ -37,6 +37,8 @@ class Planner {
 
  private:
   Draft begin(const DeployRequest& request) const;
+  base::Task<> interpret(const DeployRequest& request, const docker::ComposeProject& project,
+                         Draft& draft);
   void checkVariables(const DeployRequest& request, const std::vector<std::string>& warnings,
                       Draft& draft) const;
   base::Task<> load(const DeployRequest& request, Draft& draft);

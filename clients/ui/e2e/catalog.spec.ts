@@ -320,7 +320,7 @@ test("a stack from Git is read-only, and syncs", async ({ page }) => {
 test("a new stack from Git asks for its variables", async ({ page }) => {
   const labels = "labels: { a: '${GREETING}', b: '${DB_PASSWORD:?}', c: '${LEVEL:-info}' }";
   repository.commit({
-    "asked/compose.yaml": `services:\n  web: { image: busybox, init: true, command: sleep 1d, ${labels} }\n`,
+    "asked/compose.yaml": `services:\n  web: { image: 'busybox:\${TAG}', init: true, command: sleep 1d, ${labels} }\n`,
   });
   await page.goto("stacks?new=Git");
   const fields = {
@@ -332,6 +332,7 @@ test("a new stack from Git asks for its variables", async ({ page }) => {
     await page.getByLabel(label, { exact: true }).fill(value);
   await button(page, "Review").click();
   await page.getByLabel("DB_PASSWORD", { exact: true }).fill("a$b");
+  await page.getByLabel("TAG", { exact: true }).fill("latest");
   await page.getByLabel("GREETING", { exact: true }).fill("hello");
   await expect(page.getByLabel("LEVEL")).toHaveCount(0);
   await button(page, "Review").click();

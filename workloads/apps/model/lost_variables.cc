@@ -35,4 +35,19 @@ std::set<std::string> lostVariables(const std::string& stack, const Source& befo
   return names;
 }
 
+std::string unsetVariablesHint(const std::string& stack, const Source& source) {
+  const docker::ProjectSearch search = docker::searchFiles(source.files, optionsOf(stack, source));
+  std::string names;
+  for (const std::string& name : search.variables()) {
+    const std::string reference = std::string("${").append(name).append("}");
+    const auto usesIt = [&reference](const auto& file) {
+      return (file.first.ends_with(".yaml") || file.first.ends_with(".yml")) &&
+             file.second.find(reference) != std::string::npos;
+    };
+    if (!search.valueOf(name) && std::ranges::any_of(source.files, usesIt))
+      names.append(names.empty() ? "" : ", ").append(name);
+  }
+  return names.empty() ? "" : "; these variables are not set: " + names;
+}
+
 }  // namespace apps

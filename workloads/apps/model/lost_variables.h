@@ -15,4 +15,8 @@ namespace apps {
 std::set<std::string> lostVariables(const std::string& stack, const Source& before,
                                     const Source& after, const std::vector<std::string>& warnings);
 
+// Returns a clause for an error, with the variables that the YAML files use as ${NAME} and that
+// have no value, or an empty string. Other forms can be a part of a password.
+std::string unsetVariablesHint(const std::string& stack, const Source& source);
+
 }  // namespace apps

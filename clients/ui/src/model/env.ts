@@ -76,12 +76,14 @@ export function neededVariables(files: Texts): string[] {
   return [...new Set(used)].filter((name) => !set.includes(name));
 }
 
-/** Returns the variables that Compose's warnings and errors say have no value. */
+/** Returns the variables that a plan's warnings or its error say have no value. */
 export function unsetVariables(messages: string[]): string[] {
   const found = messages
     .join("\n")
-    .matchAll(/The "(\w+)" variable is not set|required variable (\w+) is missing/g);
-  return [...new Set([...found].flatMap((match) => match[1] ?? match[2] ?? []))];
+    .matchAll(
+      /The "(\w+)" variable is not set|required variable (\w+) is missing|variables are not set: ([\w, ]+)/g,
+    );
+  return [...new Set([...found].flatMap((match) => match[1] ?? match[2] ?? match[3]?.split(", ") ?? []))];
 }
 
 /** Returns whether a form should mask the value of this variable. */

@@ -19,7 +19,12 @@ const fields: Record<string, Field> = {
   ...gitFields,
   file: { label: "Compose file", placeholder: "compose.yaml" },
   poll: { label: "Poll", placeholder: "1m", hint: "How often new commits are deployed, or “off”." },
-  variables: { label: "Variables", kind: "lines", placeholder: "NAME=VALUE", hint: "They stay outside Git." },
+  variables: {
+    label: "Variables",
+    kind: "lines",
+    placeholder: "NAME=VALUE",
+    hint: "They stay outside Git, and override the fields above.",
+  },
 };
 
 function gitCommand(name: string, { url = "", secret, ca, file, poll }: Texts): string {
@@ -66,7 +71,7 @@ export function useGitSource(name: string): GitSource {
       Poll: poll || undefined,
     };
     const answered = Object.entries(asked).filter(([, value]) => value !== "");
-    const Variables = { ...parseEnv(variables, () => true), ...Object.fromEntries(answered) };
+    const Variables = { ...Object.fromEntries(answered), ...parseEnv(variables, () => true) };
     const deployment: Deployment = { stack: name, verb: "deploy", version: 0, body: { Git, Variables } };
     setIsReading(true);
     const unset = (await findUnset(deployment, Variables)).filter((each) => !Object.hasOwn(asked, each));
