@@ -8,6 +8,9 @@ test("a file gets the path that the Compose file names", () => {
   expect(pathsOf("volumes: [./conf/nginx.conf:/etc/nginx/nginx.conf]", "nginx.conf")).toEqual([
     "conf/nginx.conf",
   ]);
+  expect(pathsOf("volumes: [./config/app.yaml:/a]", "app.yaml", "from: config/app.yaml")).toEqual([
+    "config/app.yaml",
+  ]);
   expect(pathsOf(example, ".env")).toEqual([".env"]);
   expect(pathsOf(example, "docker-compose.yml", "services:")).toEqual(["compose.yaml"]);
 });

@@ -50,8 +50,9 @@ function mentionedPaths(name: string, sets: Texts[]): string[] {
 export function locateUploads(files: Texts, uploads: Texts, keepsNames: boolean): Upload[] {
   return Object.entries(uploads).map(([name, text]) => {
     const mentioned = mentionedPaths(name, [files, uploads]);
-    // A file does not include itself.
-    const inner = mentioned.filter((path) => path !== name && !text.includes(path));
+    // A Compose file does not include itself.
+    const own = /^(services|include):/m.test(text) ? mentionedPaths(name, [{ [name]: text }]) : [];
+    const inner = mentioned.filter((path) => path !== name && !own.includes(path));
     // Compose reads these without a mention.
     const isAtTop = inner.length === 0 || mentioned.includes(name) || /^\.env$|compose\./.test(name);
     const top = keepsNames ? name : usualName(name, uploads, files);
