@@ -31,13 +31,15 @@ export function review(
   additions?: Additions,
 ): Action {
   const Variables = variableChanges(saved.Variables, draft.variables);
-  const deploymentOf = (files: Texts): Deployment => ({
+  // A conversion that is completed here must not update the images either.
+  const resolution = ({ images }: Texts) =>
+    draft.selection ? "never" : saved.Revision > 0 && !images ? "changed" : undefined;
+  const deploymentOf = (values: Texts): Deployment => ({
     stack: name,
     verb: "deploy",
     version: draft.base,
-    // A conversion that is completed here must not update the images either.
-    query: draft.selection && { "resolve-image": "never" },
-    body: { ...(isFromGit ? {} : editedSource(saved, files)), Variables },
+    query: { "resolve-image": resolution(values) },
+    body: { ...(isFromGit ? {} : editedSource(saved, additions?.files(values) ?? draft.files)), Variables },
   });
   const variables = Object.keys(Variables).join(", ");
   return planned({
@@ -52,8 +54,11 @@ export function review(
         options: [...(saved.Revision > 0 ? [keptChoice] : []), "pause", "rollback"],
         isHalf: true,
       },
+      ...(saved.Revision > 0 && {
+        images: { label: "Also update the other images to the newest of their tags", kind: "check" },
+      }),
     },
-    deployment: additions ? (values) => deploymentOf(additions.files(values)) : deploymentOf(draft.files),
+    deployment: deploymentOf,
     bodyOf: ({ message, onFailure }) => ({ Message: message, OnFailure: chosen(onFailure) }),
     diff: (values) => (
       <>
@@ -61,14 +66,14 @@ export function review(
         {variables && <p>Changed variables: {variables}</p>}
       </>
     ),
-    command: ({ message, onFailure }) =>
+    command: ({ message, onFailure, ...values }) =>
       withVariables(
         docker(
           "drover stack deploy",
           name,
           !isFromGit && option("-c", saved.ComposeFiles ?? "compose.yaml"),
           !isFromGit && option("--env-file", saved.EnvFiles),
-          option("--resolve-image", draft.selection && "never"),
+          option("--resolve-image", resolution(values)),
           option("-m", message),
           option("--on-failure", chosen(onFailure)),
         ),
