@@ -73,7 +73,18 @@ const otherAuthority = "Another ACME server";
 export function setUpCertificates(current: ClusterSettings): Action {
   const server = valueOf(current, "acme_server");
   const named = Object.keys(authorities).find((each) => authorities[each] === server);
-  const changes = ({ authority = "", url = "", email = "" }: Record<string, string>) => ({
+  const isOther = ({ authority }: Record<string, string>) => authority === otherAuthority;
+  const edited = (name: string, typed: string) =>
+    typed.trim() !== valueOf(current, name) && { [name]: typed.trim() || null };
+  const changes = ({
+    authority = "",
+    url = "",
+    email = "",
+    keyId = "",
+    keyFile = "",
+  }: Record<string, string>) => ({
+    ...edited("acme_eab_kid", isOther({ authority }) ? keyId : ""),
+    ...edited("acme_eab_key_file", isOther({ authority }) ? keyFile : ""),
     acme_server: authorities[authority] ?? url.trim(),
     ...((email.trim() || valueOf(current, "acme_email")) && { acme_email: email.trim() || null }),
   });
@@ -95,7 +106,20 @@ export function setUpCertificates(current: ClusterSettings): Action {
         label: "Directory URL",
         initial: named ? "" : server,
         isRequired: true,
-        when: ({ authority }) => authority === otherAuthority,
+        when: isOther,
+      },
+      keyId: {
+        label: "Key ID of an external account",
+        initial: valueOf(current, "acme_eab_kid"),
+        isAdvanced: true,
+        when: isOther,
+      },
+      keyFile: {
+        label: "File with its key",
+        initial: valueOf(current, "acme_eab_key_file"),
+        hint: "A path on every node.",
+        isAdvanced: true,
+        when: isOther,
       },
       email: { label: "Email", initial: valueOf(current, "acme_email"), hint: "Optional for Let's Encrypt." },
     },
