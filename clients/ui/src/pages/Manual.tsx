@@ -35,7 +35,7 @@ function Anchor({ href = "", children }: { href?: string; children: ReactNode })
 const options = {
   disableParsingRawHTML: true,
   slugify: anchorOf,
-  overrides: { a: Anchor, img: () => null },
+  overrides: { a: Anchor, img: () => null, table: { props: { tabIndex: 0 } } },
 };
 
 function Text({ page, body }: { page: string; body: string }): ReactElement {
