@@ -6,6 +6,7 @@ import type { Stack as StackRecord, StackFiles } from "../api/drover";
 import { secretIds, updateSpec } from "../api/operations";
 import type { Store } from "../api/store";
 import type { ContainerDetails, Service, ServiceSpec, Texts } from "../api/types";
+import { AdoptedVolumes } from "../components/AdoptedVolumes";
 import { Obstacle } from "../components/Obstacle";
 import { Changed } from "../components/PlanView";
 import { Warning } from "../components/states";
@@ -134,6 +135,9 @@ export function ofStack(
     const preview = (values: Texts) => (
       <>
         {form.preview?.(values)}
+        {form.mapping === "mounts" && (
+          <AdoptedVolumes before={latest.get()} after={() => edited(form, values)} />
+        )}
         <Changed before={latest.get().Files} after={() => edited(form, values)} />
       </>
     );

@@ -4,9 +4,10 @@ import type { StackFiles } from "../api/drover";
 import type { Container, Mount, Texts } from "../api/types";
 import { literal, unsupported } from "./compose";
 import { changeList, readValue, replaceItem, setValue } from "./composeValues";
-import { isAnonymous, isDirectory, joinMount, splitMount } from "./mounts";
+import { isAnonymous, isDirectory, isHostDirectory, joinMount, splitMount } from "./mounts";
+import { containerName } from "./states";
 import { groupBy } from "./stacks";
-import { filesOfService, keysOf, readSettings } from "./stackSettings";
+import { filesOfService, keysOf, meansVolume, readSettings } from "./stackSettings";
 
 type Source = Pick<StackFiles, "ComposeFiles" | "Files">;
 
@@ -49,9 +50,17 @@ function withValue(source: Source, service: string, inner: string[], value: stri
 
 function withStartMode(source: Source, service: string, mode?: StartMode): Texts {
   if (mode === "stopped") return withValue(source, service, countKey(source, service), 0);
-  // A stack restarts a service that has ended, unless the file says otherwise.
-  const endsForGood = /^(no|false|on-failure)/.test(String(lastValue(source, service, "restart")));
-  return mode === "once" && !endsForGood ? withValue(source, service, ["restart"], "no") : {};
+  if (!mode) return {};
+  // A stack restarts a service that has ended, unless the file says otherwise. The policy outranks `restart`.
+  const policy = ["deploy", "restart_policy", "condition"];
+  const hasPolicy = lastValue(source, service, ...policy.slice(0, 2)) !== undefined;
+  const key = hasPolicy ? policy : ["restart"];
+  const current = String(lastValue(source, service, ...key));
+  if (mode === "start")
+    return /^(no|false)/.test(current) ? withValue(source, service, key, hasPolicy ? "any" : "always") : {};
+  return /^(no|false|on-failure)/.test(current)
+    ? {}
+    : withValue(source, service, key, hasPolicy ? "none" : "no");
 }
 
 function targetOf(item: unknown): string {
@@ -65,15 +74,6 @@ export function containersByService(containers: Container[]): Map<string, Contai
   return groupBy(containers, ({ Labels }) =>
     Labels["com.docker.compose.oneoff"] === "True" ? undefined : Labels["com.docker.compose.service"],
   );
-}
-
-/** Returns whether this key of the stack's volumes means that volume. The plan checks a name with variables. */
-function meansVolume(source: Source, project: string, key: string, volume?: string): boolean {
-  const definitions = Object.entries(source.Files)
-    .filter(([name]) => source.ComposeFiles.includes(name))
-    .map(([, text]) => readValue(text, ["volumes", key]) as { name?: string; external?: boolean } | null);
-  const { name, external } = Object.assign({}, ...definitions) as { name?: string; external?: boolean };
-  return !!name?.includes("$") || volume === (name ?? (external ? key : `${project}_${key}`));
 }
 
 function adaptService(source: Source, project: string, service: string, containers: Container[]): Texts {
@@ -202,15 +202,19 @@ function servicesWithoutContainers(source: Source, containers: Container[]): str
 
 /** Throws if the service needs something that only a container of it could tell. */
 function requireLocated(source: Source, service: string, isStarted: boolean): void {
-  const relative = Object.keys(readSettings(source, service).mounts)
-    .map((line) => splitMount(line).source)
-    .find((each) => /^[.~$]/.test(each));
-  const isBuilt = isStarted && lastValue(source, service, "build") !== undefined;
-  if (!relative && !isBuilt) return;
-  const unknown = relative ? `the path and node of ${relative} are` : "its image is";
-  throw new Error(
-    `The service ${service} has no container, so ${unknown} not known. Run “docker compose create ${service}” first, or remove the service from the file.`,
-  );
+  const mounts = Object.keys(readSettings(source, service).mounts).map(splitMount);
+  const constraints = String(lastValue(source, service, "deploy", "placement", "constraints"));
+  const isPlaced = !isStarted || /node\.(hostname|id) *==/.test(constraints);
+  const directory = mounts.find((each) => /^[.~$]/.test(each.source) || (!isPlaced && isHostDirectory(each)));
+  const unknown = [
+    directory && `the location of ${directory.source} is`,
+    lastValue(source, service, "extends") !== undefined && "the directories that it inherits are",
+    isStarted && lastValue(source, service, "build") !== undefined && "its image is",
+  ].find(Boolean);
+  if (unknown)
+    throw new Error(
+      `The service ${service} has no container, so ${unknown} not known. Run “docker compose create ${service}” first, or remove the service from the file.`,
+    );
 }
 
 function isAwaitedJob(service: string, all: Container[]): boolean {
@@ -241,6 +245,23 @@ function adaptAll(source: Source, project: Project, modes: Record<string, StartM
     Object.assign(Files, withStartMode(own(service), service, mode));
   }
   return { ...source, Files };
+}
+
+/** Throws if a policy or an affinity among `all` names one of the project's containers, whose names will be gone. */
+export function requireNoNamedUse(containers: Container[], all: Container[]): void {
+  const names = new Set(containers.map(containerName));
+  for (const user of all) {
+    for (const [label, value] of Object.entries(user.Labels)) {
+      if (!/^io\.drover\.(policy\.(from|to)|affinity)$/.test(label)) continue;
+      const name = [...value.matchAll(/\bcontainer\s*(?:==?\s*([\w.-]+)|in\s*\(([^)]*))/g)]
+        .flatMap((match) => (match[1] ?? match[2] ?? "").split(/[\s,]+/))
+        .find((each) => names.has(each));
+      if (name)
+        throw new Error(
+          `The label ${label} of ${containerName(user)} names the container ${name}, which gets another name in a stack. Refer to its service instead, and apply that change first.`,
+        );
+    }
+  }
 }
 
 /** Throws if the files cannot be those of the project. */

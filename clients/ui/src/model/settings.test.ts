@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import type { Container } from "../api/types";
 import { fieldOf } from "./complaints";
-import { activeProfiles, adaptedSource, idleServices } from "./conversion";
+import { activeProfiles, adaptedSource, idleServices, requireNoNamedUse, type StartMode } from "./conversion";
 import { editedEnv, envItems } from "./env";
 import { formatMemory, parseCpus, parseMemory } from "./limits";
 import { matchingLines } from "./logs";
@@ -35,6 +35,10 @@ describe("a form edits a Compose file", () => {
     expect(edited({ "old:/o": "on" })).not.toContain("external");
     expect(edited({ "shop_data:/e": "on" })).toMatch(/[ "]data:\/e[^]*volumes:\n {2}data:\n$/);
     expect(edited({ "data:/d": null, "shop_data:/d": "on" })).toBe(text);
+    const renamed = source(`${text}    name: restored\n`);
+    expect(
+      editSettings(renamed, "web", "mounts", { "shop_data:/old": "on" }, known)["compose.yaml"],
+    ).toContain("  shop_data:\n    external: true\n");
   });
 
   test("the last item takes its key with it", () => {
@@ -194,8 +198,32 @@ describe("a converted project", () => {
     expect(() => adapt(text, ended("web"))).toThrow("Start the project first");
   });
 
+  test("overrides a restart policy that contradicts the choice", () => {
+    const adapted = (rest: string, mode: StartMode) =>
+      adaptedSource({ "compose.yaml": `${head}  db:\n    ${rest}\n` }, "shop", [container([])], { db: mode })
+        .Files["compose.yaml"];
+    expect(adapted("deploy: {restart_policy: {condition: any}}", "once")).toContain("condition: none");
+    expect(adapted('restart: "no"', "start")).toContain("restart: always");
+    expect(adapted("restart: on-failure", "once")).toContain("restart: on-failure");
+  });
+
+  test("is refused if a label names one of its containers", () => {
+    const api = { ...container([], "api"), Names: ["/api"] };
+    const check = (label: string, value: string) => () =>
+      requireNoNamedUse([api], [{ ...api, Names: ["/db"], Labels: { [`io.drover.${label}`]: value } }]);
+    expect(check("policy.from", "project=a 1, container=api 80")).toThrow("of db names the container api");
+    expect(check("affinity", "container == api")).toThrow("names the container api");
+    expect(check("policy.from", "service=api 80, container=api2")).not.toThrow();
+  });
+
   test("is refused if only a missing container could tell a directory or an image", () => {
-    for (const rest of ["volumes: [./pg:/pg]", "volumes: ['${D}:/pg']\n    profiles: [a]", "build: ."])
+    for (const rest of [
+      "volumes: [./pg:/pg]",
+      "volumes: ['${D}:/pg']\n    profiles: [a]",
+      "build: .",
+      "volumes: [/srv/pg:/pg]",
+      "extends: {service: web}",
+    ])
       expect(() => adapt(`${head}  db:\n    ${rest}\n`, container([]))).toThrow("docker compose create db");
   });
 

@@ -151,6 +151,15 @@ export function readSettings(saved: Source, service: string): Settings {
   };
 }
 
+/** Returns whether this key of the stack's volumes means that volume. The plan checks a name with variables. */
+export function meansVolume(source: Source, project: string, key: string, volume?: string): boolean {
+  const definitions = Object.entries(source.Files)
+    .filter(([name]) => composeFilesOf(source).includes(name))
+    .map(([, text]) => readValue(text, ["volumes", key]) as { name?: string; external?: boolean } | null);
+  const { name, external } = Object.assign({}, ...definitions) as { name?: string; external?: boolean };
+  return !!name?.includes("$") || volume === (name ?? (external ? key : `${project}_${key}`));
+}
+
 /** The volumes that exist, and the stack whose name prefixes its own. */
 export interface KnownVolumes {
   stack: string;
@@ -163,7 +172,9 @@ function withVolumeKeys(saved: Source, changes: Changes, { stack }: KnownVolumes
   const renamed = Object.entries(changes).map(([line, value]) => {
     const { source } = splitMount(line);
     const isOwn =
-      value !== null && !keys.includes(source) && keys.some((key) => source === `${stack}_${key}`);
+      value !== null &&
+      !keys.includes(source) &&
+      keys.some((key) => source === `${stack}_${key}` && meansVolume(saved, stack, key, source));
     return [isOwn ? line.slice(stack.length + 1) : line, value] as const;
   });
   // A line that is removed and added under its other name stays.
