@@ -441,8 +441,12 @@ def test_a_container_that_stops_first_keeps_its_address_and_outlives_a_broken_im
     wait_until(lambda: published(one) == "1 new" and containers(one) == ["shop"], 60, what=lambda: containers(one))
     assert one.docker(*address) == first
 
+    def failures():
+        return sum(each.log().count("the new container exited") for each in cluster)
+
+    earlier = failures()
     push(one, image, "broken >/w; echo")
-    wait_until(lambda: any("the new container exited" in each.log() for each in cluster), 60)
+    wait_until(lambda: failures() > earlier, 60)
     wait_until(lambda: published(one) == "1 new" and containers(one) == ["shop"], 30, what=lambda: containers(one))
     assert compose(one, "up", "--wait", VERSION="1", IMAGE=image).returncode == 0 and published(one) == "1 new"
 
@@ -573,6 +577,20 @@ def test_a_stack_follows_its_image_or_only_tells_of_it(cluster, tmp_path):
         push(one, image, "newer")
         wait_until(lambda: [stack(two, "site").get(each) for each in ("Revision", "State")] == [4, "deployed"], 60)
         assert run_in(two, "site_follows", "cat /built") == "newer"
+    finally:
+        remove_all(one)
+
+
+def test_a_new_service_does_not_update_another_one_with_its_image(cluster, tmp_path):
+    one = cluster[0]
+    image = f"{one.host.address}:5000/added:1"
+    service = f"{{image: '{image}', init: true, command: sleep 1d, deploy: {QUICK}}}"
+    try:
+        for text, services in ("old", f"db: {service}"), ("new", f"db: {service}, dump: {service}"):
+            push(one, image, text)
+            write(tmp_path, {"compose.yaml": f"services: {{{services}}}"})
+            plugin.run(one, "stack", "deploy", "--resolve-image=changed", "app", cwd=tmp_path, timeout=180)
+        assert [run_in(one, "app_" + each, "cat /built") for each in ("db", "dump")] == ["old", "new"]
     finally:
         remove_all(one)
 

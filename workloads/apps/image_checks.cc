@@ -142,8 +142,11 @@ base::Task<> Checks::resolveImages(const Stack& stack, const DeployRequest& requ
     const JsonEdit running = runningWith(name, image);
     auto lookup = lookups.find(image);
     const Labels own = textMembers(spec[taskLabelsPath]);
-    const bool isHeld = request.keepsReportedImages && !running[imagePath].IsNull() &&
-                        labels::notifiesOfImage({own.begin(), own.end()});
+    // The image may have been looked up for another service.
+    const bool isHeld =
+        !running[imagePath].IsNull() &&
+        (mode == ResolveImages::changed ||
+         (request.keepsReportedImages && labels::notifiesOfImage({own.begin(), own.end()})));
     if (lookup != lookups.end() && lookup->second.done && !isHeld) {
       pinImage(spec, lookup->second.body);
       if (image.find('@') == image.npos)
@@ -189,6 +192,15 @@ void Checks::warnOfReplacedImage(const std::string& name, const std::string& run
                                  const std::string& wanted, Plan& plan) const {
   const JsonEdit before(running), after(wanted);
   const std::string image = plainText(after[imagePath]), marked = markedImageOf(after);
+  // Neither a digest nor a mark holds the image, so no field of the plan shows its change.
+  if (marked.empty() && image.find('@') == image.npos && image == plainText(before[imagePath])) {
+    const std::string current = site_.context.locator.meaning(image);
+    if (!current.empty() && runsOtherImage(name, current))
+      plan.warnings.push_back("service " + name + ": image " + image +
+                              " has been pulled or built since its tasks started, and new tasks "
+                              "get that one; to keep the present one, write its digest");
+    return;
+  }
   if (markedImageOf(before).empty() || image != plainText(before[imagePath]) ||
       marked == markedImageOf(before) ||
       site_.context.locator.isSameImage(marked, site_.context.locator.meaning(image)))

@@ -154,6 +154,8 @@ export function AppForm({ template, app }: { template: Template; app?: App }): R
     stack,
     verb: "deploy",
     version: app?.saved.Revision ?? 0,
+    // A changed answer must not also upgrade a database whose tag has moved.
+    query: app && { "resolve-image": "changed" },
     body: { Template: { Catalog, Name, Version }, Variables },
   };
   const submission = useMutation({
@@ -163,7 +165,7 @@ export function AppForm({ template, app }: { template: Template; app?: App }): R
   });
   const missing = [...(stack ? [] : ["Stack name"]), ...unanswered(Questions, kept, typed).map(labelOf)];
   const isComplete = missing.length === 0 && !isTaken && !template.Error;
-  const wanted = JSON.stringify({ ...deployment, query: { "resolve-image": "never" } });
+  const wanted = JSON.stringify({ ...deployment, query: deployment.query ?? { "resolve-image": "never" } });
   const settled = useDebounced(wanted, planDelay);
   const plan = usePlan(
     JSON.parse(settled) as Deployment,
@@ -183,7 +185,7 @@ export function AppForm({ template, app }: { template: Template; app?: App }): R
         ? "Downgrade"
         : "Upgrade";
   const command = app
-    ? withConsent(docker("drover app upgrade", stack, "--version", Version), consent)
+    ? withConsent(docker("drover app upgrade --resolve-image changed", stack, "--version", Version), consent)
     : docker("drover app install", `${templateId(template)}@${Version}`, stack || "STACK");
   return (
     <>

@@ -31,9 +31,10 @@ export function review(
   additions?: Additions,
 ): Action {
   const Variables = variableChanges(saved.Variables, draft.variables);
+  const exists = Object.keys(saved.Files).length > 0;
   // A conversion that is completed here must not update the images either.
   const resolution = ({ images }: Texts) =>
-    draft.selection ? "never" : saved.Revision > 0 && !images ? "changed" : undefined;
+    draft.selection ? "never" : exists && !images ? "changed" : undefined;
   const deploymentOf = (values: Texts): Deployment => ({
     stack: name,
     verb: "deploy",
@@ -54,7 +55,7 @@ export function review(
         options: [...(saved.Revision > 0 ? [keptChoice] : []), "pause", "rollback"],
         isHalf: true,
       },
-      ...(saved.Revision > 0 && {
+      ...(exists && {
         images: { label: "Also update the other images to the newest of their tags", kind: "check" },
       }),
     },
