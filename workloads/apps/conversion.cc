@@ -82,6 +82,24 @@ base::Task<> requireUnsharedNetwork(catalog::Context& c, std::string name,
   }
 }
 
+// A container that uses the namespaces, volumes or links of a removed one cannot start again.
+void requireUnusedByOthers(const catalog::Context& c, const std::string& project,
+                           const ProjectContainer& container) {
+  for (const auto& [id, entry] : c.index.of(container.node.id)) {
+    const cluster::Record* spec =
+        c.records.find(container.node.id, catalog::specRecordOf(entry->first));
+    if (!spec || entry->second.names.empty() || isOfProject(entry->second, project)) continue;
+    for (const std::string& name : docker::CreateRequest(spec->value).containers()) {
+      const catalog::ContainerIndex::Entry* used = c.index.find(name).entry;
+      if (!used || used->first != container.id) continue;
+      throw base::ApiError(409, ("container " + entry->second.names.front())
+                                    .append(" uses the namespaces, volumes or links of service ")
+                                    .append(container.service)
+                                    .append("; move it into the project, or remove it first"));
+    }
+  }
+}
+
 }  // namespace
 
 base::Task<> refuseDifferentProject(const Site& site, std::string project,
@@ -110,6 +128,7 @@ base::Task<> refuseDifferentProject(const Site& site, std::string project,
                                .append(difference)
                                .append("; add the project's .env or its variables. If the "
                                        "files have changed, run \"docker compose up -d\" first"));
+    requireUnusedByOthers(c, project, each);
     requireSameImage(c.locator, each);
     co_await requireConfirmedImage(site.images, each);
   }

@@ -18,6 +18,8 @@ Test(container_difference, a_missing_env_file_is_noticed) {
       {"Cmd", R"(["run","-p"])", "another command"},
       {"Entrypoint", R"(["env","A=1"])", "another entrypoint"},
       {"User", R"("0")", "the user 1"},
+      {"HostConfig.PortBindings", R"({"80/tcp":[{"HostIp":"10.0.0.1","HostPort":"81"}]})",
+       "no published port 81 on 10.0.0.1"},
       {"Env", R"(["A=2"])", "another value of the variable A"},
       {"Env", R"(["A=1","TOKEN=x"])", "no variable TOKEN"},
       {"Env", R"(["A=1","http_proxy=x"])", ""},

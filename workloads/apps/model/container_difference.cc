@@ -1,6 +1,7 @@
 #include "workloads/apps/model/container_difference.h"
 
 #include <algorithm>
+#include <array>
 
 #include "base/text.h"
 #include "docker/create_request.h"
@@ -41,11 +42,18 @@ std::string differentVariable(const Json& task, const JsonEdit& container, const
   return {};
 }
 
-std::string differentRoute(const Json& task, const JsonEdit& container) {
+// These decide who reaches a service, and how its data is protected.
+bool isComparedLabel(const std::string& key) {
+  return std::ranges::any_of(
+      std::array{"traefik.", "io.drover.lb.", "io.drover.publish.", "io.drover.policy.",
+                 "io.drover.backup.", "io.drover.snapshot."},
+      [&key](const char* prefix) { return key.starts_with(prefix); });
+}
+
+std::string differentLabel(const Json& task, const JsonEdit& container) {
   const Labels running = textMembers(container["Labels"]);
   for (const auto& [key, value] : textMembers(base::child(task, "Labels"))) {
-    const bool isRoute = key.starts_with("traefik.") || key.starts_with("io.drover.lb.");
-    if (isRoute && running.contains(key) && running.at(key) != value)
+    if (isComparedLabel(key) && running.contains(key) && running.at(key) != value)
       return "another value of the label " + key;
   }
   return {};
@@ -62,15 +70,20 @@ std::string unpublishedPort(const JsonEdit& service, const docker::CreateRequest
         each.hostPort.find('-') != std::string::npos)
       continue;
     const bool isLoopback = docker::isLoopbackAddress(each.hostIp);
+    const bool isEverywhere =
+        each.hostIp.empty() || each.hostIp == "0.0.0.0" || each.hostIp == "::";
     const auto isBound = [&](const docker::PortBinding& own) {
-      return own.hostPort == each.hostPort && docker::isLoopbackAddress(own.hostIp) == isLoopback;
+      return own.hostPort == each.hostPort && docker::isLoopbackAddress(own.hostIp) == isLoopback &&
+             (isEverywhere || isLoopback || own.hostIp == each.hostIp);
     };
     const auto isPublished = [&](const Json& port) {
-      return !isLoopback && std::to_string(base::number(port, "PublishedPort")) == each.hostPort;
+      return isEverywhere && std::to_string(base::number(port, "PublishedPort")) == each.hostPort;
     };
-    if (std::ranges::none_of(bound, isBound) &&
-        std::ranges::none_of(base::elements(service["EndpointSpec.Ports"]), isPublished))
-      return (isLoopback ? "no loopback port " : "no published port ") + each.hostPort;
+    if (std::ranges::any_of(bound, isBound) ||
+        std::ranges::any_of(base::elements(service["EndpointSpec.Ports"]), isPublished))
+      continue;
+    if (isLoopback) return "no loopback port " + each.hostPort;
+    return ("no published port " + each.hostPort).append(isEverywhere ? "" : " on " + each.hostIp);
   }
   return {};
 }
@@ -117,7 +130,7 @@ std::string differenceFromContainer(const std::string& service, const std::strin
   const std::string user(base::text(task, "User"));
   if (!user.empty() && user != base::text(running.json(), "User")) return "the user " + user;
   for (const std::string& each :
-       {differentVariable(task, running, JsonEdit(image)), differentRoute(task, running),
+       {differentVariable(task, running, JsonEdit(image)), differentLabel(task, running),
         unpublishedPort(spec, request), missingMount(task, request, volumes)}) {
     if (!each.empty()) return each;
   }

@@ -5,7 +5,7 @@ import type { Container, Mount, Texts } from "../api/types";
 import { literal, unsupported } from "./compose";
 import { changeList, readValue, replaceItem, setValue } from "./composeValues";
 import { isAnonymous, isDirectory, isHostDirectory, joinMount, splitMount } from "./mounts";
-import { containerName } from "./states";
+import { containerName, isEndedTask } from "./states";
 import { groupBy } from "./stacks";
 import { filesOfService, keysOf, meansVolume, readSettings } from "./stackSettings";
 
@@ -250,7 +250,7 @@ function adaptAll(source: Source, project: Project, modes: Record<string, StartM
 /** Throws if a policy or an affinity among `all` names one of the project's containers, whose names will be gone. */
 export function requireNoNamedUse(containers: Container[], all: Container[]): void {
   const names = new Set(containers.map(containerName));
-  for (const user of all) {
+  for (const user of all.filter((each) => !isEndedTask(each))) {
     for (const [label, value] of Object.entries(user.Labels)) {
       if (!/^io\.drover\.(policy\.(from|to)|affinity)$/.test(label)) continue;
       const name = [...value.matchAll(/\bcontainer\s*(?:==?\s*([\w.-]+)|in\s*\(([^)]*))/g)]
