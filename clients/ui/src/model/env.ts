@@ -73,7 +73,7 @@ export function neededVariables(files: Texts): string[] {
         .matchAll(/\$\$|\$([a-z_]\w*)|\$\{([a-z_]\w*)(?:\}|:?\?)/gi),
     ])
     .flatMap((match) => match[1] ?? match[2] ?? []);
-  return [...new Set(used)].filter((name) => !set.includes(name));
+  return [...new Set(used)].filter((name) => name !== "PWD" && !set.includes(name));
 }
 
 /** Returns the variables that a plan's warnings or its error say have no value. */

@@ -11,6 +11,7 @@ test("a file gets the path that the Compose file names", () => {
   expect(pathsOf("volumes: [./config/app.yaml:/a]", "app.yaml", "from: config/app.yaml")).toEqual([
     "config/app.yaml",
   ]);
+  expect(pathsOf("volumes: [${PWD}/.docker/a.ini:/a]", "a.ini")).toEqual([".docker/a.ini"]);
   expect(pathsOf(example, ".env")).toEqual([".env"]);
   expect(pathsOf(example, "docker-compose.yml", "services:")).toEqual(["compose.yaml"]);
 });

@@ -39,10 +39,15 @@ function mentionedPaths(name: string, sets: Texts[]): string[] {
   const words = sets
     .flatMap((files) => Object.entries(files))
     .filter(([each]) => /\.ya?ml$/.test(each))
-    .flatMap(([, text]) => text.replace(/^\s*#.*/gm, "").split(/[\s:"',[\]{}]+/))
+    .flatMap(([, text]) =>
+      text
+        .replace(/^\s*#.*/gm, "")
+        .replace(/\$(PWD|\{PWD\})\//g, "./")
+        .split(/[\s:"',[\]{}]+/),
+    )
     .map((word) => word.replace(/^\.\//, ""));
   return [
-    ...new Set(words.filter((word) => word === name || (/^\w/.test(word) && word.endsWith(`/${name}`)))),
+    ...new Set(words.filter((word) => word === name || (/^\.?\w/.test(word) && word.endsWith(`/${name}`)))),
   ];
 }
 
