@@ -10,7 +10,7 @@ import { editedEnv, formatEnv } from "../model/env";
 import { hostsOf, items, lines, routePrefix, withoutScheme } from "../model/input";
 import { parseCpus, parseMemory } from "../model/limits";
 import { isCoveredVolume, isHostDirectory, mountLines, writableMounts } from "../model/mounts";
-import { hostRoutes } from "../model/routeLabels";
+import { hostRoutes, withSiblingRoutes } from "../model/routeLabels";
 import { applied, listed, type Changes, type Part } from "../model/settings";
 import type { Field } from "./action";
 
@@ -82,16 +82,18 @@ export function domainForm(service: string, labels: Texts, known?: string, other
           `This workload has a route already: ${other}. Change that, because a second route would not have its passwords and other rules.`,
         );
       // A route without a host would serve all hosts.
-      if (!host)
-        return Object.fromEntries(
-          Object.keys(labels).flatMap((key) => (known && key.startsWith(prefix) ? [[key, null]] : [])),
-        );
-      return {
-        [`${prefix}host`]: host,
-        [`${prefix}port`]: port.trim() || null,
-        [`${prefix}tls`]: (https === choice ? tls : httpsChoices[https]) || null,
-        [`${prefix}allow`]: items(allow).join(",") || null,
-      };
+      const removal: Changes = Object.fromEntries(
+        Object.keys(labels).flatMap((key) => (known && key.startsWith(prefix) ? [[key, null]] : [])),
+      );
+      const own = !host
+        ? removal
+        : {
+            [`${prefix}host`]: host,
+            [`${prefix}port`]: port.trim() || null,
+            [`${prefix}tls`]: (https === choice ? tls : httpsChoices[https]) || null,
+            [`${prefix}allow`]: items(allow).join(",") || null,
+          };
+      return known ? withSiblingRoutes(labels, known, own) : own;
     },
   };
 }
@@ -192,15 +194,27 @@ export function backupForm(labels: Texts, targets: string[] | undefined, mounts?
 }
 
 export function jobForm(labels: Texts): Form {
+  // Without its schedule, a job service would run at once, and at each deploy.
+  const isJobItself = !!labels["io.drover.cron.schedule"] && !labels["io.drover.cron.command"];
+  const form = labelForm(labels, {
+    ...(!isJobItself && {
+      "io.drover.cron.command": { label: "Command", placeholder: "php artisan schedule:run" },
+    }),
+    "io.drover.cron.schedule": { label: "Schedule", placeholder: "30 2 * * *", isHalf: true },
+    "io.drover.cron.timezone": { label: "Time zone", placeholder: "UTC", isHalf: true },
+  });
   return {
+    ...form,
     label: "Scheduled job",
     subject: "the scheduled job",
-    description: "The command runs in one of the containers. Empty all fields to remove the job.",
-    ...labelForm(labels, {
-      "io.drover.cron.command": { label: "Command", placeholder: "php artisan schedule:run" },
-      "io.drover.cron.schedule": { label: "Schedule", placeholder: "30 2 * * *", isHalf: true },
-      "io.drover.cron.timezone": { label: "Time zone", placeholder: "UTC", isHalf: true },
-    }),
+    description: isJobItself
+      ? "An empty schedule pauses the job."
+      : "The command runs in one of the containers. Empty all fields to remove the job.",
+    changes(values) {
+      const changes = form.changes(values);
+      if (isJobItself) changes["io.drover.cron.schedule"] ??= "off";
+      return changes;
+    },
   };
 }
 

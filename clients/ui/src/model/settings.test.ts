@@ -6,7 +6,7 @@ import { editedEnv, envItems } from "./env";
 import { formatMemory, parseCpus, parseMemory } from "./limits";
 import { matchingLines } from "./logs";
 import { mountLines } from "./mounts";
-import { anyRoute } from "./routeLabels";
+import { anyRoute, withSiblingRoutes } from "./routeLabels";
 import type { Changes, Part } from "./settings";
 import { editSettings, readSettings } from "./stackSettings";
 import { targetRequest } from "./targets";
@@ -311,4 +311,30 @@ test("a .env means the same when it is pasted again, and a value keeps its own r
   expect(() => editedEnv("PW=two\nURL=u:${PW}", { PW: "${PW}", URL: "u:${PW}" })).toThrow("URL would keep");
   const passing = `${head}    environment: [PW]\n`;
   expect(edit(passing, "environment", { URL: "u:${PW}" })).toContain('"u:${PW}"');
+});
+
+test("the routes of one domain change together", () => {
+  const lb = <T>(entries: Record<string, T>) =>
+    Object.fromEntries(Object.entries(entries).map(([key, value]) => [`io.drover.lb.${key}`, value]));
+  const labels = lb({
+    "shop.host": "a.test",
+    "admin.host": "a.test",
+    "admin.path": "/admin",
+    "other.host": "b.test",
+  });
+  const edit = lb({ "shop.host": "a.test,www.a.test", "shop.tls": "true" });
+  expect(withSiblingRoutes(labels, "shop", edit)).toEqual({
+    ...edit,
+    ...lb({ "admin.host": "a.test,www.a.test", "admin.tls": "true" }),
+  });
+  const limited = withSiblingRoutes(
+    labels,
+    "shop",
+    lb({ "shop.host": "a.test", "shop.allow": "10.0.0.0/8" }),
+  );
+  expect(limited["io.drover.lb.admin.allow"]).toBe("10.0.0.0/8");
+  expect(() => withSiblingRoutes(labels, "admin", lb({ "admin.host": null }))).toThrow(
+    "The route shop shares",
+  );
+  expect(withSiblingRoutes(labels, "other", lb({ "other.host": null }))).toEqual(lb({ "other.host": null }));
 });
