@@ -75,7 +75,8 @@ def test_the_last_valid_policy_stays_in_force(site):
     policy = app.status()["Policy"]
     site.docker("rm", "--force", app.container)
     # The engine's own socket checks nothing.
-    site.nodes[-1].direct.docker("create", "-v", f"{app.name}:/data", *labels({"failover.max-loss": "1m"}), "busybox")
+    conflicting = labels({"failover.max-loss": "1m", "replica.interval": "1m"})
+    site.nodes[-1].direct.docker("create", "-v", f"{app.name}:/data", *conflicting, "busybox")
     assert "last valid policy" in site.hears("volume-policy-invalid", app)
     assert app.status()["Policy"] == policy and "at least twice" in app.status()["LastError"]
     app.snapshot()
