@@ -64,7 +64,7 @@ function Details({ network }: { network: Network }): ReactElement {
   );
 }
 
-export function NetworkPage({ id }: { id: string }): ReactElement {
+export default function NetworkPage({ id }: { id: string }): ReactElement {
   return (
     <Loaded query={useNetworks()}>
       {(all) => {

@@ -69,7 +69,7 @@ function Details({ route }: { route: Route }): ReactElement {
   );
 }
 
-export function RoutePage({ id }: { id: string }): ReactElement {
+export default function RoutePage({ id }: { id: string }): ReactElement {
   return (
     <Loaded query={useRoutes()}>
       {({ Routes }) => {
