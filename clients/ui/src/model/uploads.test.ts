@@ -26,3 +26,9 @@ test("a name that fits several paths is left to the user", () => {
   ]);
   expect(pathsOf(main, "compose.yaml", `${main}\n# edited`)).toEqual(["compose.yaml"]);
 });
+
+test("a file that nothing names may belong in a mounted directory", () => {
+  const main = "volumes: [./conf.d/:/etc/conf.d:ro, ../up:/up, {source: ./site, target: /s}]\nbuild: ./app";
+  expect(pathsOf(main, "default.conf")).toEqual(["conf.d/default.conf", "site/default.conf", "default.conf"]);
+  expect(pathsOf(main, ".env")).toEqual([".env"]);
+});

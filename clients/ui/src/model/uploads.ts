@@ -51,6 +51,21 @@ function mentionedPaths(name: string, sets: Texts[]): string[] {
   ];
 }
 
+/** Returns the relative sources of mounts, except those of which a file is known. */
+function mountedDirectories(sets: Texts[]): string[] {
+  const entries = sets.flatMap((files) => Object.entries(files));
+  const sources = entries
+    .filter(([name]) => /\.ya?ml$/.test(name))
+    .flatMap(([, text]) => [
+      ...text
+        .replace(/^\s*#.*/gm, "")
+        .matchAll(/(source:\s*["']?)?(?<![\w./])(?:\.|\$PWD|\$\{PWD\})\/([\w./-]+)(:\/)?/g),
+    ])
+    .flatMap(([, key, path = "", target]) => (key || target ? path.replace(/\/$/, "") : []));
+  const isFile = (path: string) => entries.some(([name]) => `/${path}`.endsWith(`/${name}`));
+  return [...new Set(sources)].filter((path) => !isFile(path));
+}
+
 /** `uploads` has the texts by name. Unless `keepsNames` is set, Compose files get their usual names. */
 export function locateUploads(files: Texts, uploads: Texts, keepsNames: boolean): Upload[] {
   return Object.entries(uploads).map(([name, text]) => {
@@ -58,9 +73,16 @@ export function locateUploads(files: Texts, uploads: Texts, keepsNames: boolean)
     // A Compose file does not include itself.
     const own = /^(services|include):/m.test(text) ? mentionedPaths(name, [{ [name]: text }]) : [];
     const inner = mentioned.filter((path) => path !== name && !own.includes(path));
-    // Compose reads these without a mention.
-    const isAtTop = inner.length === 0 || mentioned.includes(name) || /^\.env$|compose\./.test(name);
     const top = keepsNames ? name : usualName(name, uploads, files);
+    const isReadByCompose = /^\.env$|compose\./.test(top);
+    // A converted project keeps the directories on its node.
+    if (mentioned.length === 0 && !isReadByCompose && !keepsNames)
+      return {
+        name,
+        text,
+        paths: [...mountedDirectories([files, uploads]).map((each) => `${each}/${name}`), top],
+      };
+    const isAtTop = inner.length === 0 || mentioned.includes(name) || isReadByCompose;
     return { name, text, paths: isAtTop ? [top, ...inner] : inner };
   });
 }
