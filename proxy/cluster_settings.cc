@@ -234,7 +234,7 @@ base::Task<api::ClusterSettings> ClusterSettings::change(const catalog::ApiReque
   const api::TextMap before = current.at(base::unixTime());
   const api::TextMap after = withChanges(before, body.changes);
   request.extras.audited["Settings"] = changesText(before, after);
-  // No request reverts the change, so this entry has to tell of that.
+  // No request reverts the change, so this entry records that it can happen.
   if (canLockOut(before, after))
     request.extras.audited["RevertsUnlessConfirmedWithin"] = std::to_string(confirmWithin) + "s";
   co_await checkOnAllNodes(before, after, body.isForced);
