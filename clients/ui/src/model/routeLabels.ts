@@ -38,6 +38,11 @@ export function withSiblingRoutes(labels: Texts, route: string, changes: Changes
     throw new Error(
       `The route ${cannotFollow} shares this domain, so a protected path could become public. Change the labels of both routes together.`,
     );
+  const whole = siblings.find((each) => !labels[key(each, "path")]);
+  if (whole && labels[key(route, "path")] && changed.length > 0)
+    throw new Error(
+      `This route serves one path of a domain. Change the domain and HTTPS in the route ${whole}, and this one follows.`,
+    );
   const copies = siblings.flatMap((each) =>
     changed.map((part) => [key(each, part), changes[key(route, part)] ?? null] as const),
   );
