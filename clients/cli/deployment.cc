@@ -159,7 +159,8 @@ std::vector<Option> deployOptions(std::initializer_list<Option> more) {
       {{"--on-failure", "ACTION", "pause (default) or rollback; later deploys keep it"},
        {"--snapshot", "", "Take a snapshot of the stack's data first; later deploys keep it"},
        {"--no-snapshot", "", "Take no snapshot before this deploy and later ones"},
-       {"--resolve-image", "WHEN", "Look up image digests: always (default), changed or never"},
+       {"--resolve-image", "WHEN",
+        "Look up image digests: always (default), changed, local (those on the nodes) or never"},
        {"--with-registry-auth", "", "Send your registry credentials; later deploys keep them"}});
   options.insert(options.end(), more);
   std::ranges::sort(options, {}, &Option::name);

@@ -5,10 +5,9 @@
 
 namespace catalog {
 
-std::string repoDigestOf(const cluster::Records& records,
-                         const ContainerIndex::Container& container, const std::string& image) {
-  const cluster::Record* record =
-      records.find(container.owner, std::string(imageKind.prefix) + container.imageId);
+std::string repoDigestOf(const cluster::Records& records, const cluster::NodeId& node,
+                         const std::string& imageId, const std::string& image) {
+  const cluster::Record* record = records.find(node, std::string(imageKind.prefix) + imageId);
   if (!record) return {};
   const ImageFacts facts = imageFacts(record->value).value_or(ImageFacts());
   const std::string prefix = docker::imageRepository(docker::listedImageName(image)) + "@";

@@ -4,6 +4,7 @@
 
 #include "base/fault.h"
 #include "base/url.h"
+#include "cluster/catalog/repo_digest.h"
 #include "docker/built_image.h"
 #include "docker/pseudo_image.h"
 #include "docker/registry_auth.h"
@@ -36,6 +37,21 @@ void pinImage(JsonEdit& spec, const std::string& distribution) {
     if (!base::text(each, "os").empty()) platform.set("OS", at(each, "os"));
     spec.append(platformsPath, platform);
   }
+}
+
+// Returns the name under which a registry would have the image that the nodes have under this tag,
+// or an empty string if that image has no digest. The lookup is still needed, because the
+// containerd image store also gives a digest to an image that no registry has.
+std::string localName(const catalog::Context& context, const std::string& image) {
+  const std::string meant = context.locator.meaning(image);
+  if (meant.empty()) return image;
+  for (const cluster::Node& node : context.nodes.nodes()) {
+    const std::string id = context.objects.tags().imageOn(node.id, image);
+    if (id.empty() || !context.locator.isSameImage(id, meant)) continue;
+    std::string name = catalog::repoDigestOf(context.records, node.id, id, image);
+    if (!name.empty()) return name;
+  }
+  return {};
 }
 
 std::string markedImageOf(const JsonEdit& spec) {
@@ -127,7 +143,10 @@ base::Task<> Checks::resolveImages(const Stack& stack, const DeployRequest& requ
     if (mode == ResolveImages::never || (mode == ResolveImages::changed && runs) ||
         lookups.contains(image))
       continue;
-    base::HttpCall call = distributionCall(image, stack.authFor(image));
+    const std::string asked =
+        mode == ResolveImages::local ? localName(site_.context, image) : image;
+    if (asked.empty()) continue;
+    base::HttpCall call = distributionCall(asked, stack.authFor(image));
     call.headers = docker::withStoredAuth(site_.context.restrictions.registryAuth, image,
                                           std::move(call.headers));
     base::HttpClient& engine = site_.context.nodeClient.clientFor(catalog::NodeClient::here());
@@ -196,9 +215,10 @@ void Checks::warnOfReplacedImage(const std::string& name, const std::string& run
   if (marked.empty() && image.find('@') == image.npos && image == plainText(before[imagePath])) {
     const std::string current = site_.context.locator.meaning(image);
     if (!current.empty() && runsOtherImage(name, current))
-      plan.warnings.push_back("service " + name + ": image " + image +
-                              " has been pulled or built since its tasks started, and new tasks "
-                              "get that one; to keep the present one, write its digest");
+      plan.warnings.push_back(
+          "service " + name + ": image " + image +
+          " has been pulled or built since its tasks started, and new tasks "
+          "get that one; to keep the present one, pin its digest in the Compose file");
     return;
   }
   if (markedImageOf(before).empty() || image != plainText(before[imagePath]) ||

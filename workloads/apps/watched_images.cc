@@ -55,7 +55,8 @@ std::string pinOfRunningImage(const Site& site, const services::Service& service
   for (const auto& [id, task] : site.services.directory.tasksOf(service.id)) {
     const catalog::ContainerIndex::Entry* entry = site.context.index.find(task.container).entry;
     if (!entry || !isLive(task)) continue;
-    const std::string name = catalog::repoDigestOf(site.context.records, entry->second, tag);
+    const std::string name = catalog::repoDigestOf(site.context.records, entry->second.owner,
+                                                   entry->second.imageId, tag);
     if (!name.empty()) return tag + name.substr(name.find('@'));
   }
   return {};

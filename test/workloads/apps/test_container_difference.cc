@@ -5,8 +5,10 @@
 #include "workloads/apps/model/json_edit.h"
 
 Test(container_difference, a_missing_env_file_is_noticed) {
-  const std::string service = R"({"EndpointSpec":{"Ports":[{"PublishedPort":81}]},"TaskTemplate":
-      {"ContainerSpec":{"Image":"app:latest","Args":["run"],"Env":["A=1"],"Labels":{"traefik.x":"a"},
+  const std::string service = R"({"EndpointSpec":{"Ports":[{"PublishedPort":81}]},
+      "Labels":{"com.docker.stack.image":"app:latest"},"TaskTemplate":
+      {"ContainerSpec":{"Image":"app:latest@sha256:0","Args":["run"],"Env":["A=1"],
+       "Labels":{"traefik.x":"a","io.drover.publish.allow":"all"},
        "User":"1","Command":["env"],"Mounts":[{"Source":"/srv","Target":"/d"}]}}})";
   const std::string container = R"({"Image":"app","Cmd":["run"],"Env":["A=1","PATH=/bin"],
       "User":"1","Entrypoint":["env"],"Labels":{"traefik.x":"a"},
@@ -24,6 +26,8 @@ Test(container_difference, a_missing_env_file_is_noticed) {
       {"Env", R"(["A=1","TOKEN=x"])", "no variable TOKEN"},
       {"Env", R"(["A=1","http_proxy=x"])", ""},
       {"Labels", R"({"traefik.x":"b"})", "another value of the label traefik.x"},
+      {"Labels", R"({"io.drover.publish.allow":"10.0.0.0/8"})",
+       "another value of the label io.drover.publish.allow"},
       {"HostConfig.Binds", R"(["/other:/d"])", "no mount of /other at /d"},
       {"HostConfig.PortBindings", R"({"80/tcp":[{"HostIp":"127.0.0.1","HostPort":"81"}]})",
        "no loopback port 81"}};

@@ -9,6 +9,7 @@
 #include "docker/loopback_address.h"
 #include "docker/mount_source.h"
 #include "workloads/apps/model/json_edit.h"
+#include "workloads/apps/model/specs.h"
 
 namespace apps {
 namespace {
@@ -117,7 +118,8 @@ std::string differenceFromContainer(const std::string& service, const std::strin
   const JsonEdit spec(service), running(container);
   const docker::CreateRequest request(container);
   const Json& task = spec["TaskTemplate.ContainerSpec"];
-  const std::string name(base::text(task, "Image"));
+  // The label has the image as the file names it, without a digest that the deploy has added.
+  const std::string name(base::text(spec["Labels"], stackImageLabel));
   if (docker::listedImageName(name) != docker::listedImageName(request.image()))
     return "the image " + name + " instead of " + request.image();
   const std::vector<std::string> command = base::texts(task, "Args");

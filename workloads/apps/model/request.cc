@@ -156,9 +156,10 @@ DeployRequest readDeployRequest(const catalog::ApiRequest& given, const api::Dep
   const std::map<std::string, ResolveImages> modes{{"", ResolveImages::always},
                                                    {"always", ResolveImages::always},
                                                    {"changed", ResolveImages::changed},
+                                                   {"local", ResolveImages::local},
                                                    {"never", ResolveImages::never}};
   auto mode = modes.find(given.query.value("resolve-image"));
-  if (mode == modes.end()) refuseRequest("resolve-image must be always, changed or never");
+  if (mode == modes.end()) refuseRequest("resolve-image must be always, changed, local or never");
   request.resolve = mode->second;
   readDeployBody(body, request);
   return request;

@@ -42,7 +42,8 @@ std::string watchedImageOf(const cluster::Records& records,
                            const catalog::ContainerIndex::Container& container,
                            const std::string& asked) {
   if (!catalog::findLabel(container.labels, labels::imageWatchLabel)) return {};
-  if (std::string known = catalog::repoDigestOf(records, container, asked); !known.empty())
+  if (std::string known = catalog::repoDigestOf(records, container.owner, container.imageId, asked);
+      !known.empty())
     return known;
   // The containerd store drops the name of an image whose tag has moved, and its ID is its digest.
   return docker::imageRepository(docker::listedImageName(asked)) + "@" + container.imageId;

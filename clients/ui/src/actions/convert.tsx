@@ -59,8 +59,8 @@ export function convertProject({ name, containers, files, variables, keep, onDon
       stack: name,
       verb: "deploy",
       version: 0,
-      // A conversion must not also update the images.
-      query: { "resolve-image": "never" },
+      // A conversion must not also update the images, and neither may a later pull of their tags.
+      query: { "resolve-image": "local" },
       planQuery: { "without-project": 1 },
       body: {
         ...editedSource({ ...noFiles, ComposeFiles: source.ComposeFiles, Profiles }, source.Files),
@@ -92,7 +92,7 @@ export function convertProject({ name, containers, files, variables, keep, onDon
     deployment: idle.length > 0 ? deploymentOf : deploymentOf({}),
     diff: (values) => <FileChanges before={files} after={sourceOf(values).Files} />,
     command: (values) =>
-      `${docker("compose -p", name, "down")}\n${withVariables(docker("drover stack deploy --resolve-image never", name, option("-f", sourceOf(values).ComposeFiles), option("--profile", Profiles)), variables)}`,
+      `${docker("compose -p", name, "down")}\n${withVariables(docker("drover stack deploy --resolve-image local", name, option("-f", sourceOf(values).ComposeFiles), option("--profile", Profiles)), variables)}`,
     async prepare({ progress }, values) {
       await requireSameContainers(name, containers, hasBegun);
       hasBegun = true;

@@ -34,7 +34,7 @@ export function review(
   const exists = Object.keys(saved.Files).length > 0;
   // A conversion that is completed here must not update the images either.
   const resolution = ({ images }: Texts) =>
-    draft.selection ? "never" : exists && !images ? "changed" : undefined;
+    draft.selection ? "local" : exists && !images ? "changed" : undefined;
   const deploymentOf = (values: Texts): Deployment => ({
     stack: name,
     verb: "deploy",
