@@ -2,6 +2,8 @@
 
 from harness.access import ACCESS_ARGS, account
 from harness.cluster import run_on
+from harness.engine import wait_until
+from harness.images import build
 from harness.services import await_running
 
 FILE = """services:
@@ -11,6 +13,7 @@ FILE = """services:
     command: sleep 1d
     ports: ["${BIND:-0.0.0.0}:8101:80"]
     cap_add: [NET_ADMIN]
+    labels: [io.drover.lb.web.host=shop.example]
     environment:
       TEXT: "{{ .Message }}"
 """
@@ -25,7 +28,7 @@ def test_a_project_that_a_stack_would_change_is_refused(start_node, tmp_path):
     node.init()
 
     def plan(**variables):
-        route = "/drover/stacks/shop/deploy?dry-run=1&without-project=1&resolve-image=never"
+        route = "/drover/stacks/shop/deploy?dry-run=1&without-project=1&resolve-image=local"
         return node.api.post(route, {"Files": {"compose.yaml": FILE}, "Variables": variables})
 
     assert "no loopback port 8101" in plan().message
@@ -39,6 +42,16 @@ def test_a_project_that_a_stack_would_change_is_refused(start_node, tmp_path):
     run_on(node, node, "guest", HostConfig={"NetworkMode": "container:shop-web-1", "Init": True})
     assert "container guest uses the namespaces" in plan(BIND="127.0.0.1").message
     node.docker("rm", "-f", "guest")
+
+    node.docker("network", "create", "backend")
+    node.docker("network", "connect", "backend", "shop-web-1")
+    assert "not be on the network backend" in plan(BIND="127.0.0.1").message
+    node.docker("network", "disconnect", "backend", "shop-web-1")
+    node.docker("network", "rm", "backend")
+
+    node.docker("create", "--name=near", "--label=io.drover.affinity=container == shop-web-*", "busybox")
+    assert "of container near names the container shop-web-1" in plan(BIND="127.0.0.1").message
+    node.docker("rm", "near")
 
     account(node, "contractor", "member")
     assert '"docker tag app app"' in plan(BIND="127.0.0.1").message
@@ -66,4 +79,51 @@ def test_a_plan_warns_if_the_tag_of_an_unpinned_image_has_moved(start_node):
     assert not warns()
     node.docker("commit", node.docker("create", "busybox"), "app")
     assert warns()
+    node.docker("stack", "rm", "shop")
+
+
+def test_a_converted_stack_keeps_its_image_when_the_tag_is_pulled(lab, start_node, tmp_path):
+    node = start_node(1)
+    node.init()
+    tag = f"{lab.hosts[0].address}:5000/converted:1"
+    file = f"""services:
+  db: {{image: "{tag}", init: true, command: sleep 1d, environment: ["A=${{A:-1}}"]}}
+  built: {{image: built, init: true, command: sleep 1d}}
+"""
+    (tmp_path / "compose.yaml").write_text(file)
+    build(node, "built", "local")
+    build(node, tag, "16")
+    node.docker("push", "--quiet", tag)
+    old = node.docker("image", "inspect", "--format", "{{index .RepoDigests 0}}", tag).strip()
+    node.docker("tag", tag, "old")
+    build(node, tag, "17")
+    node.docker("push", "--quiet", tag)
+    node.docker("tag", "old", tag)
+    compose = ("compose", "--project-directory", tmp_path, "-p", "shop")
+    node.docker(*compose, "up", "--detach")
+
+    def deploy(query, **variables):
+        body = {"Files": {"compose.yaml": file}, "Variables": variables}
+        response = node.api.post(f"/drover/stacks/shop/deploy?{query}", body)
+        assert response.status == 200, response.message
+
+    def image(service):
+        return node.docker("service", "inspect", "-f", "{{.Spec.TaskTemplate.ContainerSpec.Image}}", service).strip()
+
+    def printed():
+        task = node.docker("ps", "-lq", "-f", "name=shop_db").strip()
+        return node.cli("exec", task, "sh", "-c", "echo $A $(cat /v)").stdout.decode().split()
+
+    deploy("dry-run=1&without-project=1&resolve-image=local")
+    node.docker(*compose, "down")
+    deploy("resolve-image=local")
+    await_running(node, "shop_db", 1)
+    await_running(node, "shop_built", 1)
+    assert image("shop_db") == f"{tag}@{old.split('@')[1]}"
+    assert image("shop_built") == "built:latest"
+
+    node.docker("pull", "--quiet", tag)
+    deploy("resolve-image=changed", A="2")
+    wait_until(lambda: printed()[:1] == ["2"], what="the new task runs")
+    assert printed() == ["2", "16"]
     node.docker("stack", "rm", "shop")

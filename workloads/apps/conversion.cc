@@ -6,8 +6,10 @@
 #include "base/api_error.h"
 #include "base/url.h"
 #include "cluster/catalog/container_spec.h"
+#include "labels/decode.h"
 #include "workloads/apps/model/container_difference.h"
 #include "workloads/apps/model/json_edit.h"
+#include "workloads/apps/model/renamed_container.h"
 #include "workloads/apps/model/writers.h"
 
 namespace apps {
@@ -16,7 +18,7 @@ namespace {
 struct ProjectContainer {
   cluster::Node node;
   std::string id, service, spec, imageId;
-  std::vector<std::string> volumes;
+  std::vector<std::string> names, volumes;
 };
 
 std::vector<ProjectContainer> containersOfProject(const catalog::Context& c,
@@ -30,7 +32,8 @@ std::vector<ProjectContainer> containersOfProject(const catalog::Context& c,
       if (!key || !isOfProject(facts, project) || (oneOff && *oneOff == "True")) continue;
       const cluster::Record* spec = c.records.find(node.id, catalog::specRecordOf(entry->first));
       if (!spec) throw base::ApiError(503, "the configuration of service " + *key + " is unknown");
-      found.push_back({node, entry->first, *key, spec->value, facts.imageId, facts.volumes});
+      found.push_back(
+          {node, entry->first, *key, spec->value, facts.imageId, facts.names, facts.volumes});
     }
   }
   return found;
@@ -100,6 +103,66 @@ void requireUnusedByOthers(const catalog::Context& c, const std::string& project
   }
 }
 
+// The file does not have a network that "docker network connect" has added.
+void requireSameNetworks(const std::string& service, const ProjectContainer& container) {
+  const JsonEdit spec(service);
+  for (const std::string& network : labels::decode(container.spec).policy.networks) {
+    const auto isIt = [&network](const Json& each) {
+      return base::text(each, "Target") == network;
+    };
+    if (std::ranges::any_of(base::elements(spec["TaskTemplate.Networks"]), isIt)) continue;
+    throw base::ApiError(
+        409, ("service " + container.service)
+                 .append(" would not be on the network ")
+                 .append(network)
+                 .append("; add that network to the file, or disconnect the container"));
+  }
+}
+
+labels::Labels allLabelsOf(const std::string& service) {
+  const JsonEdit spec(service);
+  labels::Labels all;
+  all.merge(textMembers(spec["TaskTemplate.ContainerSpec.Labels"]));
+  all.merge(textMembers(spec["Labels"]));
+  return all;
+}
+
+// The keys are such as "service shop_web".
+using LabelsByWorkload = std::map<std::string, labels::Labels>;
+
+LabelsByWorkload workloadsAfterConversion(const Site& site, const std::string& project,
+                                          const StackSpecs& wanted) {
+  LabelsByWorkload found;
+  for (const auto& [id, each] : site.services.directory.services())
+    found["service " + each.asked.name] = allLabelsOf(each.spec);
+  for (const auto& [name, spec] : wanted.services) found["service " + name] = allLabelsOf(spec);
+  for (const cluster::Node& node : site.context.nodes.nodes()) {
+    for (const auto& [id, entry] : site.context.index.of(node.id)) {
+      const catalog::ContainerFacts& facts = entry->second;
+      if (!facts.names.empty() && !isOfProject(facts, project) &&
+          !catalog::findLabel(facts.labels, services::label::taskId))
+        found["container " + facts.names.front()] = {facts.labels.begin(), facts.labels.end()};
+    }
+  }
+  return found;
+}
+
+void requireUnnamed(const LabelsByWorkload& workloads, const std::string& name,
+                    const std::string& service) {
+  for (const auto& [workload, given] : workloads) {
+    const std::string key = labelNeedingName(given, name, service + ".1.task");
+    if (key.empty()) continue;
+    throw base::ApiError(409,
+                         ("the label " + key)
+                             .append(" of ")
+                             .append(workload)
+                             .append(" names the container ")
+                             .append(name)
+                             .append(", which gets another name in a stack; refer to its service "
+                                     "instead, and apply that change first"));
+  }
+}
+
 }  // namespace
 
 base::Task<> refuseDifferentProject(const Site& site, std::string project,
@@ -110,6 +173,7 @@ base::Task<> refuseDifferentProject(const Site& site, std::string project,
     if (!site.overlay.networks.find(network.first))
       co_await requireUnsharedNetwork(c, network.first, containers);
   }
+  const LabelsByWorkload workloads = workloadsAfterConversion(site, project, wanted);
   for (const ProjectContainer& each : containers) {
     const auto service = std::ranges::find_if(wanted.services, [&each](const auto& own) {
       return writerOfService(own.second).service == each.service;
@@ -128,7 +192,9 @@ base::Task<> refuseDifferentProject(const Site& site, std::string project,
                                .append(difference)
                                .append("; add the project's .env or its variables. If the "
                                        "files have changed, run \"docker compose up -d\" first"));
+    requireSameNetworks(service->second, each);
     requireUnusedByOthers(c, project, each);
+    for (const std::string& name : each.names) requireUnnamed(workloads, name, service->first);
     requireSameImage(c.locator, each);
     co_await requireConfirmedImage(site.images, each);
   }

@@ -5,7 +5,6 @@ import type { Container, Mount, Texts } from "../api/types";
 import { literal, unsupported } from "./compose";
 import { changeList, readValue, replaceItem, setValue } from "./composeValues";
 import { isAnonymous, isDirectory, isHostDirectory, joinMount, splitMount } from "./mounts";
-import { containerName, isEndedTask } from "./states";
 import { groupBy } from "./stacks";
 import { filesOfService, keysOf, meansVolume, readSettings } from "./stackSettings";
 
@@ -245,23 +244,6 @@ function adaptAll(source: Source, project: Project, modes: Record<string, StartM
     Object.assign(Files, withStartMode(own(service), service, mode));
   }
   return { ...source, Files };
-}
-
-/** Throws if a policy or an affinity among `all` names one of the project's containers, whose names will be gone. */
-export function requireNoNamedUse(containers: Container[], all: Container[]): void {
-  const names = new Set(containers.map(containerName));
-  for (const user of all.filter((each) => !isEndedTask(each))) {
-    for (const [label, value] of Object.entries(user.Labels)) {
-      if (!/^io\.drover\.(policy\.(from|to)|affinity)$/.test(label)) continue;
-      const name = [...value.matchAll(/\bcontainer\s*(?:==?\s*([\w.-]+)|in\s*\(([^)]*))/g)]
-        .flatMap((match) => (match[1] ?? match[2] ?? "").split(/[\s,]+/))
-        .find((each) => names.has(each));
-      if (name)
-        throw new Error(
-          `The label ${label} of ${containerName(user)} names the container ${name}, which gets another name in a stack. Refer to its service instead, and apply that change first.`,
-        );
-    }
-  }
 }
 
 /** Throws if the files cannot be those of the project. */

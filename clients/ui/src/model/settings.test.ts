@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import type { Container } from "../api/types";
 import { fieldOf } from "./complaints";
-import { activeProfiles, adaptedSource, idleServices, requireNoNamedUse, type StartMode } from "./conversion";
+import { activeProfiles, adaptedSource, idleServices, type StartMode } from "./conversion";
 import { editedEnv, envItems } from "./env";
 import { formatMemory, parseCpus, parseMemory } from "./limits";
 import { matchingLines } from "./logs";
@@ -207,15 +207,6 @@ describe("a converted project", () => {
     expect(adapted("restart: on-failure", "once")).toContain("restart: on-failure");
   });
 
-  test("is refused if a label names one of its containers", () => {
-    const api = { ...container([], "api"), Names: ["/api"] };
-    const check = (label: string, value: string) => () =>
-      requireNoNamedUse([api], [{ ...api, Names: ["/db"], Labels: { [`io.drover.${label}`]: value } }]);
-    expect(check("policy.from", "project=a 1, container=api 80")).toThrow("of db names the container api");
-    expect(check("affinity", "container == api")).toThrow("names the container api");
-    expect(check("policy.from", "service=api 80, container=api2")).not.toThrow();
-  });
-
   test("is refused if only a missing container could tell a directory or an image", () => {
     for (const rest of [
       "volumes: [./pg:/pg]",
@@ -335,6 +326,9 @@ test("the routes of one domain change together", () => {
   expect(limited["io.drover.lb.admin.allow"]).toBe("10.0.0.0/8");
   expect(() => withSiblingRoutes(labels, "admin", lb({ "admin.host": null }))).toThrow(
     "The route shop shares",
+  );
+  expect(() => withSiblingRoutes(labels, "admin", lb({ "admin.host": "c.test" }))).toThrow(
+    "in the route shop",
   );
   expect(withSiblingRoutes(labels, "other", lb({ "other.host": null }))).toEqual(lb({ "other.host": null }));
 });

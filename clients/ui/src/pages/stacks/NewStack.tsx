@@ -2,7 +2,7 @@ import { useState, type ReactElement } from "react";
 import { currentAction } from "../../actions/action";
 import { convertProject } from "../../actions/convert";
 import { firstAdditions } from "../../actions/firstDeploy";
-import { useBackupTargets, useContainers } from "../../api/queries";
+import { useBackupTargets } from "../../api/queries";
 import type { Texts } from "../../api/types";
 import { goTo, linkTo, useParameter } from "../../app/location";
 import { FormField } from "../../components/FormField";
@@ -11,7 +11,7 @@ import { Page } from "../../components/Page";
 import { Failure, Warning } from "../../components/states";
 import { noFiles } from "../../model/deploy";
 import { neededVariables } from "../../model/env";
-import { projectFiles, requireNoNamedUse } from "../../model/conversion";
+import { projectFiles } from "../../model/conversion";
 import { unusedFiles } from "../../model/stackSettings";
 import { isProject } from "../../model/stacks";
 import { example, locateUploads, type Upload } from "../../model/uploads";
@@ -49,7 +49,6 @@ export default function NewStack(): ReactElement {
   const [draft = { base: 0, files, variables: {} }, save] = useDraft(project && `/${project}`);
   const unused = unusedFiles({ Files: draft.files, ComposeFiles, ...draft.selection });
   const targets = useBackupTargets();
-  const allContainers = useContainers().data ?? [];
   const missing = neededVariables(draft.files).filter((each) => !(each in draft.variables));
   const onDone = () => {
     save();
@@ -75,7 +74,6 @@ export default function NewStack(): ReactElement {
       if (existing && isProject(existing) && source !== "Git") {
         if (name !== project)
           throw new Error(`${name} is a Compose project. Convert it on its own page, under Configure.`);
-        requireNoNamedUse(existing.containers, allContainers);
         const keep = (files: Texts, selection: Draft["selection"]) => save({ ...draft, files, selection });
         return currentAction.set(convertProject({ ...draft, ...existing, keep, onDone }));
       }
