@@ -1,14 +1,22 @@
 // Adapts the files of a Compose project, so that its stack finds the data and images of its containers.
 
-import type { StackFiles } from "../api/drover";
 import type { Container, Mount, Texts } from "../api/types";
 import { literal, unsupported } from "./compose";
 import { changeList, readValue, replaceItem, setValue } from "./composeValues";
 import { isAnonymous, isDirectory, isHostDirectory, joinMount, splitMount } from "./mounts";
-import { groupBy } from "./stacks";
+import {
+  absentServices,
+  containersByService,
+  countKey,
+  isAwaitedJob,
+  isStopped,
+  lastValue,
+  projectFiles,
+  servicesWithoutContainers,
+  sourceOf,
+  type Source,
+} from "./project";
 import { filesOfService, keysOf, meansVolume, readSettings } from "./stackSettings";
-
-type Source = Pick<StackFiles, "ComposeFiles" | "Files">;
 
 interface Project {
   name: string;
@@ -19,27 +27,6 @@ interface Project {
 export type StartMode = "start" | "once" | "stopped";
 
 const extraFile = "compose.converted.yaml";
-
-function isAwaited(service: string, all: Container[]): boolean {
-  return all
-    .flatMap(({ Labels }) => Labels["com.docker.compose.depends_on"]?.split(",") ?? [])
-    .some((each) => each.startsWith(`${service}:service_completed_successfully`));
-}
-
-function isStopped(containers: Container[]): boolean {
-  return containers.every(({ State }) => ["exited", "created"].includes(State));
-}
-
-/** Returns the value that the last file gives this key of the service. */
-function lastValue(source: Source, service: string, ...inner: string[]): unknown {
-  return filesOfService(source, service)
-    .map((name) => readValue(source.Files[name] ?? "", ["services", service, ...inner]))
-    .findLast((value) => value !== undefined);
-}
-
-function countKey(source: Source, service: string): string[] {
-  return lastValue(source, service, "scale") === undefined ? ["deploy", "replicas"] : ["scale"];
-}
 
 /** Returns the last file of the service, with this value. */
 function withValue(source: Source, service: string, inner: string[], value: string | number): Texts {
@@ -66,13 +53,6 @@ function targetOf(item: unknown): string {
   const target =
     typeof item === "string" ? splitMount(item).target || item : (item as { target?: string }).target;
   return (target ?? "").replace(/(.)\/$/, "$1");
-}
-
-/** The containers of `docker compose run` are not among a service's. */
-export function containersByService(containers: Container[]): Map<string, Container[]> {
-  return groupBy(containers, ({ Labels }) =>
-    Labels["com.docker.compose.oneoff"] === "True" ? undefined : Labels["com.docker.compose.service"],
-  );
 }
 
 function adaptService(source: Source, project: string, service: string, containers: Container[]): Texts {
@@ -149,56 +129,6 @@ function adaptService(source: Source, project: string, service: string, containe
   return files;
 }
 
-/** Returns the names of the files that the project was started from, in their order. */
-export function projectFiles(containers: Container[]): string[] {
-  // Compose does not recreate the containers that a further file leaves as they are.
-  const paths = containers
-    .map(({ Labels }) => Labels["com.docker.compose.project.config_files"]?.split(",") ?? [])
-    .sort((a, b) => b.length - a.length)[0];
-  const names = (paths ?? []).map((path) => path.replace(/.*[/\\]/, "")).filter((name) => name !== "-");
-  return names.length > 0 ? [...new Set(names)] : ["compose.yaml"];
-}
-
-/** Returns a profile for each service that has containers and needs one. */
-export function activeProfiles(source: Source, containers: Container[]): string[] {
-  const profiles = [...containersByService(containers).keys()].flatMap((service) =>
-    filesOfService(sourceOf(source, service), service)
-      .flatMap(
-        (name) => (readValue(source.Files[name] ?? "", ["services", service, "profiles"]) ?? []) as string[],
-      )
-      .slice(0, 1),
-  );
-  return [...new Set(profiles)];
-}
-
-function includedBy(source: Source): Source {
-  const isIncluded = (name: string) =>
-    /\.ya?ml$/.test(name) && source.ComposeFiles.some((each) => source.Files[each]?.includes(name));
-  return { ...source, ComposeFiles: Object.keys(source.Files).filter(isIncluded) };
-}
-
-/** Returns the files that define the service: the Compose files, or else those that they include. */
-function sourceOf(source: Source, service: string): Source {
-  return filesOfService(source, service).length > 0 ? source : includedBy(source);
-}
-
-/** Returns the services that the stack would start, but that have no container. */
-function absentServices(source: Source, containers: Container[]): string[] {
-  const profiles = activeProfiles(source, containers);
-  const isStarted = (service: string) => {
-    const own = sourceOf(source, service);
-    const needed = lastValue(own, service, "profiles") as string[] | undefined;
-    if (String(lastValue(own, service, ...countKey(own, service))) === "0") return false;
-    return !needed?.length || needed.some((each) => profiles.includes(each));
-  };
-  return servicesWithoutContainers(source, containers).filter(isStarted);
-}
-
-function servicesWithoutContainers(source: Source, containers: Container[]): string[] {
-  const all = new Set([...keysOf(source, "services"), ...keysOf(includedBy(source), "services")]);
-  return [...all].filter((each) => !containersByService(containers).has(each));
-}
-
 /** Throws if the service needs something that only a container of it could tell. */
 function requireLocated(source: Source, service: string, isStarted: boolean): void {
   const mounts = Object.keys(readSettings(source, service).mounts).map(splitMount);
@@ -214,19 +144,6 @@ function requireLocated(source: Source, service: string, isStarted: boolean): vo
     throw new Error(
       `The service ${service} has no container, so ${unknown} not known. Run “docker compose create ${service}” first, or remove the service from the file.`,
     );
-}
-
-function isAwaitedJob(service: string, all: Container[]): boolean {
-  const own = containersByService(all).get(service);
-  return !!own && isStopped(own) && isAwaited(service, all);
-}
-
-/** Returns the services whose mode the user has to choose: a stopped server looks like a job that has ended. */
-export function idleServices(Files: Texts, containers: Container[]): string[] {
-  const stopped = [...containersByService(containers)]
-    .filter(([service, own]) => isStopped(own) && !isAwaitedJob(service, containers))
-    .map(([service]) => service);
-  return [...stopped, ...absentServices({ Files, ComposeFiles: projectFiles(containers) }, containers)];
 }
 
 function adaptAll(source: Source, project: Project, modes: Record<string, StartMode>): Source {

@@ -1,11 +1,12 @@
 import { describe, expect, test } from "vitest";
 import type { Container } from "../api/types";
 import { fieldOf } from "./complaints";
-import { activeProfiles, adaptedSource, idleServices, type StartMode } from "./conversion";
+import { adaptedSource, type StartMode } from "./conversion";
 import { editedEnv, envItems } from "./env";
 import { formatMemory, parseCpus, parseMemory } from "./limits";
 import { matchingLines } from "./logs";
 import { mountLines } from "./mounts";
+import { activeProfiles, idleServices } from "./project";
 import { anyRoute, withSiblingRoutes } from "./routeLabels";
 import type { Changes, Part } from "./settings";
 import { editSettings, readSettings } from "./stackSettings";

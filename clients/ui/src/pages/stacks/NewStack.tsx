@@ -11,7 +11,7 @@ import { Page } from "../../components/Page";
 import { Failure, Warning } from "../../components/states";
 import { noFiles } from "../../model/deploy";
 import { neededVariables } from "../../model/env";
-import { projectFiles } from "../../model/conversion";
+import { projectFiles } from "../../model/project";
 import { unusedFiles } from "../../model/stackSettings";
 import { isProject } from "../../model/stacks";
 import { example, locateUploads, type Upload } from "../../model/uploads";
