@@ -126,4 +126,6 @@ def test_a_converted_stack_keeps_its_image_when_the_tag_is_pulled(lab, start_nod
     deploy("resolve-image=changed", A="2")
     wait_until(lambda: printed()[:1] == ["2"], what="the new task runs")
     assert printed() == ["2", "16"]
+    deploy("resolve-image=local")
+    assert image("shop_db") == f"{tag}@{old.split('@')[1]}"
     node.docker("stack", "rm", "shop")

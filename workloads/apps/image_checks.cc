@@ -118,6 +118,8 @@ void Checks::markRebuiltImage(const std::string& name, const JsonEdit& running, 
 base::Task<> Checks::resolveImages(const Stack& stack, const DeployRequest& request,
                                    StackSpecs& wanted, Plan& plan) {
   const ResolveImages mode = request.resolve;
+  // Tasks pull by digest, so a node's tag can be older than the image that a service runs.
+  const bool keepsRunning = mode == ResolveImages::changed || mode == ResolveImages::local;
   std::map<std::string, catalog::NodeReply> lookups;
   base::Scope asking(base::tellFaults(site_.context.log, "image lookups"));
   const StackSpecs live = stacks_.live(stack.name).specs;
@@ -140,12 +142,12 @@ base::Task<> Checks::resolveImages(const Stack& stack, const DeployRequest& requ
     if (docker::pseudoImageOf(image) != docker::PseudoImage::none) continue;  // droverd provides it
     if (docker::isBuiltImage(image)) continue;
     const bool runs = !runningWith(name, image)[imagePath].IsNull();
-    if (mode == ResolveImages::never || (mode == ResolveImages::changed && runs) ||
-        lookups.contains(image))
-      continue;
+    if (mode == ResolveImages::never || (keepsRunning && runs) || lookups.contains(image)) continue;
     const std::string asked =
         mode == ResolveImages::local ? localName(site_.context, image) : image;
     if (asked.empty()) continue;
+    if (mode == ResolveImages::local && asked == image && reference->digest.empty())
+      plan.warnings.push_back("no node has image " + image + ", so its registry's newest is used");
     base::HttpCall call = distributionCall(asked, stack.authFor(image));
     call.headers = docker::withStoredAuth(site_.context.restrictions.registryAuth, image,
                                           std::move(call.headers));
@@ -162,10 +164,9 @@ base::Task<> Checks::resolveImages(const Stack& stack, const DeployRequest& requ
     auto lookup = lookups.find(image);
     const Labels own = textMembers(spec[taskLabelsPath]);
     // The image may have been looked up for another service.
-    const bool isHeld =
-        !running[imagePath].IsNull() &&
-        (mode == ResolveImages::changed ||
-         (request.keepsReportedImages && labels::notifiesOfImage({own.begin(), own.end()})));
+    const bool isHeld = !running[imagePath].IsNull() &&
+                        (keepsRunning || (request.keepsReportedImages &&
+                                          labels::notifiesOfImage({own.begin(), own.end()})));
     if (lookup != lookups.end() && lookup->second.done && !isHeld) {
       pinImage(spec, lookup->second.body);
       if (image.find('@') == image.npos)

@@ -14,7 +14,7 @@
 namespace apps {
 
 // Which images are looked up in their registries, as for `docker stack deploy --resolve-image`.
-// `local` looks up the digest that the nodes have under a tag, instead of the tag.
+// `local` is like `changed`, but looks up the digest that the nodes have under a tag.
 enum class ResolveImages { always, changed, local, never };
 
 // The paths that a client has read for relative bind mounts, by docker::mountNameOf().
