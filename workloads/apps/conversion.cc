@@ -186,12 +186,12 @@ base::Task<> refuseDifferentProject(const Site& site, std::string project,
     const std::string difference =
         differenceFromContainer(service->second, each.spec, image.body, each.volumes);
     if (!difference.empty())
-      throw base::ApiError(409,
-                           ("service " + each.service)
-                               .append(" would have ")
-                               .append(difference)
-                               .append("; add the project's .env or its variables. If the "
-                                       "files have changed, run \"docker compose up -d\" first"));
+      throw base::ApiError(
+          409, ("service " + each.service)
+                   .append(" would have ")
+                   .append(difference)
+                   .append("; use the files that it was started from, with their .env. If the "
+                           "files have changed, run \"docker compose up -d\" first"));
     requireSameNetworks(service->second, each);
     requireUnusedByOthers(c, project, each);
     for (const std::string& name : each.names) requireUnnamed(workloads, name, service->first);

@@ -5,7 +5,7 @@
 #include "workloads/apps/model/json_edit.h"
 
 Test(container_difference, a_missing_env_file_is_noticed) {
-  const std::string service = R"({"EndpointSpec":{"Ports":[{"PublishedPort":81}]},
+  const std::string service = R"({"EndpointSpec":{"Ports":[{"PublishedPort":81,"TargetPort":80}]},
       "Labels":{"com.docker.stack.image":"app:latest"},"TaskTemplate":
       {"ContainerSpec":{"Image":"app:latest@sha256:0","Args":["run"],"Env":["A=1"],
        "Labels":{"traefik.x":"a","io.drover.publish.allow":"all"},
@@ -19,7 +19,7 @@ Test(container_difference, a_missing_env_file_is_noticed) {
       {"Image", R"("app:2")", "the image app:latest instead of app:2"},
       {"Cmd", R"(["run","-p"])", "another command"},
       {"Entrypoint", R"(["env","A=1"])", "another entrypoint"},
-      {"User", R"("0")", "the user 1"},
+      {"User", R"("0")", "another user"},
       {"HostConfig.PortBindings", R"({"80/tcp":[{"HostIp":"10.0.0.1","HostPort":"81"}]})",
        "no published port 81 on 10.0.0.1"},
       {"Env", R"(["A=2"])", "another value of the variable A"},
@@ -28,13 +28,34 @@ Test(container_difference, a_missing_env_file_is_noticed) {
       {"Labels", R"({"traefik.x":"b"})", "another value of the label traefik.x"},
       {"Labels", R"({"io.drover.publish.allow":"10.0.0.0/8"})",
        "another value of the label io.drover.publish.allow"},
+      {"Labels", R"({"traefik.x":"a","io.drover.lb.a.allow":"::1"})",
+       "no label io.drover.lb.a.allow"},
+      {"Labels", R"({"traefik.x":"a","caddy.basicauth":"x"})", "no label caddy.basicauth"},
+      {"Labels", R"({"traefik.x":"a","vendor":"x","com.docker.compose.version":"5"})", ""},
+      {"Labels", "{}", "the further label traefik.x"},
+      {"HostConfig.PortBindings", "{}", "the further published port 81"},
       {"HostConfig.Binds", R"(["/other:/d"])", "no mount of /other at /d"},
       {"HostConfig.PortBindings", R"({"80/tcp":[{"HostIp":"127.0.0.1","HostPort":"81"}]})",
        "no loopback port 81"}};
   for (const auto& [path, value, expected] : cases) {
     const std::string changed = apps::JsonEdit(container).set(path, base::parseJson(value)).text();
     cr_expect_eq(
-        apps::differenceFromContainer(service, changed, R"({"Config":{"Env":["PATH=/bin"]}})", {}),
+        apps::differenceFromContainer(
+            service, changed, R"({"Config":{"Env":["PATH=/bin"],"Labels":{"vendor":"x"}}})", {}),
         expected, "%s", value);
+  }
+}
+
+Test(container_difference, what_the_file_lacks_has_to_be_the_images) {
+  const std::string service = R"({"Labels":{"com.docker.stack.image":"app"}})";
+  const std::string image = R"({"Config":{"Cmd":["run"],"Entrypoint":["init"],"User":"1"}})";
+  const std::string container = R"({"Image":"app","Cmd":["run"],"Entrypoint":["init"],"User":"1"})";
+  const char* cases[][3] = {{"User", R"("1")", ""},
+                            {"User", R"("2")", "another user"},
+                            {"Cmd", R"(["run","--auth"])", "another command"},
+                            {"Entrypoint", R"(["sh"])", "another entrypoint"}};
+  for (const auto& [path, value, expected] : cases) {
+    const std::string changed = apps::JsonEdit(container).set(path, base::parseJson(value)).text();
+    cr_expect_eq(apps::differenceFromContainer(service, changed, image, {}), expected, "%s", value);
   }
 }

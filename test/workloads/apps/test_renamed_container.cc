@@ -13,6 +13,7 @@ bool needsComposeName(const char* key, const char* value) {
 Test(renamed_container, labels_that_match_only_the_old_name_are_found) {
   cr_expect(needsComposeName("io.drover.policy.from", "project=a 1, container=shop-api-1 80"));
   cr_expect(needsComposeName("io.drover.policy.to", "container=shop-api-1"));
+  cr_expect(needsComposeName("io.drover.lb.front.service", "shop-api-1"));
   for (const char* each : {"container == shop-api-*", R"(container == "shop-api-1")",
                            "container == /-api-/", "container != shop-api-1"})
     cr_expect(needsComposeName("io.drover.affinity", each), "%s", each);

@@ -1,7 +1,6 @@
 #include "workloads/apps/model/container_difference.h"
 
 #include <algorithm>
-#include <array>
 
 #include "base/text.h"
 #include "docker/create_request.h"
@@ -43,19 +42,72 @@ std::string differentVariable(const Json& task, const JsonEdit& container, const
   return {};
 }
 
-// These decide who reaches a service, and how its data is protected.
-bool isComparedLabel(const std::string& key) {
-  return std::ranges::any_of(
-      std::array{"traefik.", "io.drover.lb.", "io.drover.publish.", "io.drover.policy.",
-                 "io.drover.backup.", "io.drover.snapshot."},
-      [&key](const char* prefix) { return key.starts_with(prefix); });
+bool hasPrefix(const std::string& key, std::initializer_list<std::string_view> prefixes) {
+  return std::ranges::any_of(prefixes, [&key](auto each) { return key.starts_with(each); });
 }
 
-std::string differentLabel(const Json& task, const JsonEdit& container) {
-  const Labels running = textMembers(container["Labels"]);
-  for (const auto& [key, value] : textMembers(base::child(task, "Labels"))) {
-    if (isComparedLabel(key) && running.contains(key) && running.at(key) != value)
+// Compose and drover add labels of their own. Of drover's, these decide who reaches a service, and
+// how its data is protected.
+bool isComparedLabel(const std::string& key) {
+  return !hasPrefix(key, {"com.docker.", "desktop.docker.io/", "io.drover."}) ||
+         hasPrefix(key, {"io.drover.lb.", "io.drover.publish.", "io.drover.policy.",
+                         "io.drover.backup.", "io.drover.snapshot.", "io.drover.failover.",
+                         "io.drover.replica.", "io.drover.cron."});
+}
+
+std::string differentLabel(const Json& task, const JsonEdit& container, const JsonEdit& image) {
+  const Labels wanted = textMembers(base::child(task, "Labels")),
+               running = textMembers(container["Labels"]),
+               defaults = textMembers(image["Config.Labels"]);
+  for (const auto& [key, value] : wanted) {
+    if (!running.contains(key)) {
+      if (hasPrefix(key, {"traefik.", "io.drover.lb."})) return "the further label " + key;
+    } else if (isComparedLabel(key) && running.at(key) != value && !hasTemplateBraces(value)) {
       return "another value of the label " + key;
+    }
+  }
+  if (image["Config"].IsNull()) return {};
+  for (const auto& [key, value] : running) {
+    const bool isOfImage = defaults.contains(key) && defaults.at(key) == value;
+    if (isComparedLabel(key) && !isOfImage && !wanted.contains(key)) return "no label " + key;
+  }
+  return {};
+}
+
+// What the service does not set comes from its image.
+std::string differentProcess(const Json& task, const JsonEdit& container, const JsonEdit& image) {
+  const Json& defaults = image["Config"];
+  const auto differs = [&defaults](const auto& wanted, const auto& running, const auto& ofImage) {
+    return wanted.empty() ? !defaults.IsNull() && !running.empty() && running != ofImage
+                          : wanted != running;
+  };
+  if (differs(base::texts(task, "Args"), base::texts(container.json(), "Cmd"),
+              base::texts(defaults, "Cmd")))
+    return "another command";
+  // One empty word resets the entrypoint.
+  const std::vector<std::string> entrypoint = base::texts(task, "Command");
+  if ((entrypoint.empty() || !entrypoint.front().empty()) &&
+      differs(entrypoint, base::texts(container.json(), "Entrypoint"),
+              base::texts(defaults, "Entrypoint")))
+    return "another entrypoint";
+  if (differs(base::text(task, "User"), base::text(container.json(), "User"),
+              base::text(defaults, "User")))
+    return "another user";
+  return {};
+}
+
+std::string furtherPort(const JsonEdit& service, const docker::CreateRequest& container) {
+  const std::vector<docker::PortBinding> bound = container.portBindings();
+  for (const Json& port : base::elements(service["EndpointSpec.Ports"])) {
+    const std::string target = std::to_string(base::number(port, "TargetPort")),
+                      published = std::to_string(base::number(port, "PublishedPort"));
+    const auto isSame = [&](const docker::PortBinding& each) {
+      return each.port.substr(0, each.port.find('/')) == target &&
+             (published == "0" || each.hostPort == published ||
+              each.hostPort.find('-') != std::string::npos);
+    };
+    if (std::ranges::none_of(bound, isSame))
+      return "the further published port " + (published == "0" ? target : published);
   }
   return {};
 }
@@ -122,18 +174,11 @@ std::string differenceFromContainer(const std::string& service, const std::strin
   const std::string name(base::text(spec["Labels"], stackImageLabel));
   if (docker::listedImageName(name) != docker::listedImageName(request.image()))
     return "the image " + name + " instead of " + request.image();
-  const std::vector<std::string> command = base::texts(task, "Args");
-  if (!command.empty() && command != base::texts(running.json(), "Cmd")) return "another command";
-  // One empty word resets the entrypoint.
-  const std::vector<std::string> entrypoint = base::texts(task, "Command");
-  if (!entrypoint.empty() && !entrypoint.front().empty() &&
-      entrypoint != base::texts(running.json(), "Entrypoint"))
-    return "another entrypoint";
-  const std::string user(base::text(task, "User"));
-  if (!user.empty() && user != base::text(running.json(), "User")) return "the user " + user;
+  const JsonEdit defaults(image);
   for (const std::string& each :
-       {differentVariable(task, running, JsonEdit(image)), differentLabel(task, running),
-        unpublishedPort(spec, request), missingMount(task, request, volumes)}) {
+       {differentProcess(task, running, defaults), differentVariable(task, running, defaults),
+        differentLabel(task, running, defaults), unpublishedPort(spec, request),
+        furtherPort(spec, request), missingMount(task, request, volumes)}) {
     if (!each.empty()) return each;
   }
   return {};

@@ -30,6 +30,8 @@ std::string labelNeedingName(const labels::Labels& given, const std::string& bef
   for (const auto& [key, value] : given) {
     const bool isPolicy = key == labels::policyFromLabel || key == labels::policyToLabel;
     if (isPolicy && policyNames(value, before)) return key;
+    if (key.starts_with("io.drover.lb.") && key.ends_with(".service") && value == before)
+      return key;
     if (key.find("affinit") != std::string::npos &&
         std::ranges::any_of(labels::decode(labels::Labels{{key, value}}).policy.affinities,
                             needsName))
