@@ -150,12 +150,13 @@ export function AppForm({ template, app }: { template: Template; app?: App }): R
     !!isOtherVersion && !(Variable in kept) && !asked?.some((each) => each.Variable === Variable);
 
   const Variables = answerChanges(Questions, kept, typed);
+  // A changed answer must not also upgrade a database whose tag has moved.
+  const resolution = isOtherVersion ? "always" : "changed";
   const deployment: Deployment = {
     stack,
     verb: "deploy",
     version: app?.saved.Revision ?? 0,
-    // A changed answer must not also upgrade a database whose tag has moved.
-    query: app && { "resolve-image": "changed" },
+    query: app && { "resolve-image": resolution },
     body: { Template: { Catalog, Name, Version }, Variables },
   };
   const submission = useMutation({
@@ -185,7 +186,10 @@ export function AppForm({ template, app }: { template: Template; app?: App }): R
         ? "Downgrade"
         : "Upgrade";
   const command = app
-    ? withConsent(docker("drover app upgrade --resolve-image changed", stack, "--version", Version), consent)
+    ? withConsent(
+        docker("drover app upgrade", stack, "--resolve-image", resolution, "--version", Version),
+        consent,
+      )
     : docker("drover app install", `${templateId(template)}@${Version}`, stack || "STACK");
   return (
     <>
