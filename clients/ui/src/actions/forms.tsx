@@ -10,7 +10,7 @@ import { editedEnv, formatEnv } from "../model/env";
 import { hostsOf, items, lines, routePrefix, withoutScheme } from "../model/input";
 import { parseCpus, parseMemory } from "../model/limits";
 import { isCoveredVolume, isHostDirectory, mountLines, writableMounts } from "../model/mounts";
-import { hostRoutes, withSiblingRoutes } from "../model/routeLabels";
+import { hostRoutes, routeAddress, withSiblingRoutes } from "../model/routeLabels";
 import { applied, listed, type Changes, type Part } from "../model/settings";
 import type { Field } from "./action";
 
@@ -227,7 +227,7 @@ export function clientsForm(labels: Texts): Form {
       ...Object.fromEntries(
         hostRoutes(labels).map((route) => [
           `io.drover.lb.${route}.allow`,
-          { label: `Clients of ${labels[`io.drover.lb.${route}.host`]}`, placeholder: "Everyone" },
+          { label: `Clients of ${routeAddress(labels, route)}`, placeholder: "Everyone" },
         ]),
       ),
       "io.drover.publish.allow": {
@@ -246,7 +246,7 @@ export function clientsForm(labels: Texts): Form {
 
 export function clientsSummary(labels: Texts): string {
   const lists = [
-    ...hostRoutes(labels).map((route) => [labels[`io.drover.lb.${route}.host`], `lb.${route}.allow`]),
+    ...hostRoutes(labels).map((route) => [routeAddress(labels, route), `lb.${route}.allow`]),
     ["Published ports", "publish.allow"],
     ["Containers", "policy.from"],
   ];

@@ -19,6 +19,22 @@ export function anyRoute(labels: Texts, variables: Texts): string | undefined {
   return variables.VIRTUAL_HOST ? `VIRTUAL_HOST=${variables.VIRTUAL_HOST}` : undefined;
 }
 
+/** Returns a route's domains with its path, which tells it from the other routes of a domain. */
+export function routeAddress(labels: Texts, route: string): string {
+  return `${labels[`io.drover.lb.${route}.host`]}${labels[`io.drover.lb.${route}.path`] ?? ""}`;
+}
+
+/** Returns a label of a route that no form can edit, and that may serve one of these hosts. */
+function handwrittenRoute(labels: Texts, hosts: string[]): string | undefined {
+  return Object.keys(labels).find((key) => {
+    if (!routeKey.test(key)) return false;
+    if (key.endsWith(".path")) return !(key.replace(/path$/, "host") in labels);
+    const rule = labels[key]?.toLowerCase() ?? "";
+    const isPlain = /host[(:]/.test(rule) && !/regexp|\|\||!/.test(rule);
+    return key.endsWith(".rule") && (!isPlain || hosts.some((each) => rule.includes(each.replace("*", ""))));
+  });
+}
+
 /**
  * Returns the changes of `route`, extended to the other routes of its domain. Those often protect a path, which
  * `route` would serve without that protection under a host or a scheme that they lack. Throws if they cannot follow.
@@ -38,6 +54,11 @@ export function withSiblingRoutes(labels: Texts, route: string, changes: Changes
     throw new Error(
       `The route ${cannotFollow} shares this domain, so a protected path could become public. Change the labels of both routes together.`,
     );
+  const handwritten = handwrittenRoute(labels, hostsOf(route));
+  if (handwritten && changed.length > 0)
+    throw new Error(
+      `The route with ${handwritten} may share this domain, so a protected path could become public. Change the labels of both routes together.`,
+    );
   const whole = siblings.find((each) => !labels[key(each, "path")]);
   if (whole && labels[key(route, "path")] && changed.length > 0)
     throw new Error(
@@ -46,15 +67,13 @@ export function withSiblingRoutes(labels: Texts, route: string, changes: Changes
   const copies = siblings.flatMap((each) =>
     changed.map((part) => [key(each, part), changes[key(route, part)] ?? null] as const),
   );
-  // A limit on the whole domain also covers the paths that had the same clients.
+  // A limit on the whole domain also covers its paths, unless it would admit more clients to one.
+  const limit = labels[key(route, "path")] ? undefined : changes[key(route, "allow")];
+  const isNarrower = (list?: string) =>
+    !list || items(limit ?? "").every((each) => items(list).includes(each));
   const allowed = siblings
-    .filter(
-      (each) => !labels[key(route, "path")] && labels[key(each, "allow")] === labels[key(route, "allow")],
-    )
-    .flatMap((each) =>
-      changes[key(route, "allow")]
-        ? [[key(each, "allow"), changes[key(route, "allow")] ?? null] as const]
-        : [],
-    );
+    .map((each) => key(each, "allow"))
+    .filter((each) => limit && limit !== labels[key(route, "allow")] && isNarrower(labels[each]))
+    .map((each) => [each, limit ?? null] as const);
   return { ...changes, ...Object.fromEntries([...copies, ...allowed]) };
 }

@@ -333,3 +333,29 @@ test("the routes of one domain change together", () => {
   );
   expect(withSiblingRoutes(labels, "other", lb({ "other.host": null }))).toEqual(lb({ "other.host": null }));
 });
+
+test("a form does not open a path to more clients", () => {
+  const [host, allow, adminAllow] = ["shop.host", "shop.allow", "admin.allow"].map(
+    (each) => `io.drover.lb.${each}`,
+  ) as [string, string, string];
+  const site = { [host]: "a.test", [allow]: "::1,::2" };
+  const labels = {
+    ...site,
+    "io.drover.lb.admin.host": "a.test",
+    "io.drover.lb.admin.path": "/a",
+    [adminAllow]: "::1,::2",
+  };
+  const adminsAfter = (list: string) =>
+    withSiblingRoutes(labels, "shop", { ...site, [allow]: list })[adminAllow];
+  expect(adminsAfter("::1")).toBe("::1");
+  expect(adminsAfter("::1,::2,::3")).toBeUndefined();
+
+  const rename = (key: string, value: string) => () =>
+    withSiblingRoutes({ ...site, [key]: value }, "shop", { ...site, [host]: "a.test,www.a.test" });
+  expect(rename("io.drover.lb.admin.rule", "Host(`a.test`) && PathPrefix(`/a`)")).toThrow(
+    "may share this domain",
+  );
+  expect(rename("traefik.http.routers.admin.rule", "PathPrefix(`/a`)")).toThrow("may share this domain");
+  expect(rename("io.drover.lb.admin.path", "/a")).toThrow("may share this domain");
+  expect(rename("traefik.http.routers.other.rule", "Host(`b.test`)")).not.toThrow();
+});

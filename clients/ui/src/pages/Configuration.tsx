@@ -16,7 +16,7 @@ import { Failure, Loaded } from "../components/states";
 import { None } from "../components/values";
 import { readBasics } from "../model/containerSettings";
 import { isAnonymous } from "../model/mounts";
-import { anyRoute, hostRoutes } from "../model/routeLabels";
+import { anyRoute, hostRoutes, routeAddress } from "../model/routeLabels";
 import { readSpec } from "../model/serviceSettings";
 import type { Settings } from "../model/settings";
 import { serviceLabel } from "../model/states";
@@ -47,9 +47,7 @@ function Forms({ name, workload, choices, first, deployed }: FormsProps): ReactE
   const rows = [
     ...(first ? [first] : []),
     ...(routes.length > 0
-      ? routes.map((route) =>
-          row(forms.domainForm(name, labels, route), labels[`io.drover.lb.${route}.host`]),
-        )
+      ? routes.map((route) => row(forms.domainForm(name, labels, route), routeAddress(labels, route)))
       : [row(forms.domainForm(name, labels, undefined, otherRoute), otherRoute)]),
     row(forms.variablesForm(environment), joined(Object.keys(environment))),
     row(forms.mountsForm(mounts), joined(Object.keys(mounts))),
