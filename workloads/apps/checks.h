@@ -70,6 +70,9 @@ class Checks {
 };
 
 bool isInCluster(const catalog::Locator& locator, const std::string& image);
+// Returns the tag that the service names, with the digest that its tasks run. Returns an empty
+// string if it names a digest already, or if none is known.
+std::string pinOfRunningImage(const Site& site, const services::Service& service);
 // Brings the image to those of the nodes that are up and lack it. Throws base::ApiError.
 base::Task<> fetchOnNodes(Site site, std::set<std::string> nodeIds, std::string image,
                           std::string auth);

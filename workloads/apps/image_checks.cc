@@ -66,6 +66,19 @@ bool isInCluster(const catalog::Locator& locator, const std::string& image) {
   return locator.isTag(image.substr(0, digest)) || !locator.recordedImages(image).empty();
 }
 
+std::string pinOfRunningImage(const Site& site, const services::Service& service) {
+  const std::string tag = plainText(JsonEdit(service.spec)[imagePath]);
+  if (tag.find('@') != tag.npos) return {};
+  for (const auto& [id, task] : site.services.directory.tasksOf(service.id)) {
+    const catalog::ContainerIndex::Entry* entry = site.context.index.find(task.container).entry;
+    if (!entry || !isLive(task)) continue;
+    const std::string name = catalog::repoDigestOf(site.context.records, entry->second.owner,
+                                                   entry->second.imageId, tag);
+    if (!name.empty()) return tag + name.substr(name.find('@'));
+  }
+  return {};
+}
+
 base::Task<> fetchOnNodes(Site site, std::set<std::string> nodeIds, std::string image,
                           std::string auth) {
   std::vector<cluster::Node> nodes;

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "cluster/catalog/repo_digest.h"
 #include "labels/update_labels.h"
 #include "workloads/apps/model/json_edit.h"
 #include "workloads/apps/model/stopping.h"
@@ -45,21 +44,6 @@ void keepLiveImages(const Stacks& stacks, const std::vector<std::string>& update
     const std::string running = plainText(JsonEdit(live->spec)[serviceImagePath]);
     spec = JsonEdit(spec).setText(serviceImagePath, running).text();
   }
-}
-
-// Returns the tag that the service names, with the digest that its tasks run. Returns an empty
-// string if it names a digest already, or if none is known.
-std::string pinOfRunningImage(const Site& site, const services::Service& service) {
-  const std::string tag = plainText(JsonEdit(service.spec)[serviceImagePath]);
-  if (tag.find('@') != tag.npos) return {};
-  for (const auto& [id, task] : site.services.directory.tasksOf(service.id)) {
-    const catalog::ContainerIndex::Entry* entry = site.context.index.find(task.container).entry;
-    if (!entry || !isLive(task)) continue;
-    const std::string name = catalog::repoDigestOf(site.context.records, entry->second.owner,
-                                                   entry->second.imageId, tag);
-    if (!name.empty()) return tag + name.substr(name.find('@'));
-  }
-  return {};
 }
 
 // An update whose tasks cannot be placed says nothing about the image.
