@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { example, locateUploads } from "./uploads";
+import { example, locateUploads, withMentionedPaths } from "./uploads";
 
 const pathsOf = (main: string, name: string, text = "A=1") =>
   locateUploads({ "compose.yaml": main }, { [name]: text }, false)[0]?.paths;
@@ -31,4 +31,9 @@ test("a file that nothing names may belong in a mounted directory", () => {
   const main = "volumes: [./conf.d/:/etc/conf.d:ro, ../up:/up, {source: ./site, target: /s}]\nbuild: ./app";
   expect(pathsOf(main, "default.conf")).toEqual(["conf.d/default.conf", "site/default.conf", "default.conf"]);
   expect(pathsOf(main, ".env")).toEqual([".env"]);
+});
+
+test("a file that came first moves to the path that the Compose file names", () => {
+  const files = { "compose.yaml": "volumes: [./late/x.ini:/x]\nenv_file: api/.env", "x.ini": "", ".env": "" };
+  expect(Object.keys(withMentionedPaths(files))).toEqual(["compose.yaml", "late/x.ini", ".env"]);
 });

@@ -66,6 +66,18 @@ function mountedDirectories(sets: Texts[]): string[] {
   return [...new Set(sources)].filter((path) => !isFile(path));
 }
 
+const composeInput = /^\.env$|compose\./;
+
+/** Moves each file that was uploaded before the Compose file to the one path under which that names it. */
+export function withMentionedPaths(files: Texts): Texts {
+  const pathOf = (name: string) => {
+    const [path, ...others] =
+      name.includes("/") || composeInput.test(name) ? [] : mentionedPaths(name, [files]);
+    return path && others.length === 0 && !(path in files) ? path : name;
+  };
+  return Object.fromEntries(Object.entries(files).map(([name, text]) => [pathOf(name), text]));
+}
+
 /** `uploads` has the texts by name. Unless `keepsNames` is set, Compose files get their usual names. */
 export function locateUploads(files: Texts, uploads: Texts, keepsNames: boolean): Upload[] {
   return Object.entries(uploads).map(([name, text]) => {
@@ -74,7 +86,7 @@ export function locateUploads(files: Texts, uploads: Texts, keepsNames: boolean)
     const own = /^(services|include):/m.test(text) ? mentionedPaths(name, [{ [name]: text }]) : [];
     const inner = mentioned.filter((path) => path !== name && !own.includes(path));
     const top = keepsNames ? name : usualName(name, uploads, files);
-    const isReadByCompose = /^\.env$|compose\./.test(top);
+    const isReadByCompose = composeInput.test(top);
     // A converted project keeps the directories on its node.
     if (mentioned.length === 0 && !isReadByCompose && !keepsNames)
       return {

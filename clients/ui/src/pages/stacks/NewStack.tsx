@@ -14,7 +14,7 @@ import { neededVariables } from "../../model/env";
 import { projectFiles } from "../../model/project";
 import { unusedFiles } from "../../model/stackSettings";
 import { isProject } from "../../model/stacks";
-import { example, locateUploads, type Upload } from "../../model/uploads";
+import { example, locateUploads, withMentionedPaths, type Upload } from "../../model/uploads";
 import { review } from "./Files";
 import { FileSet } from "./FileSet";
 import { useGitSource } from "./GitSource";
@@ -84,8 +84,9 @@ export default function NewStack(): ReactElement {
         throw new Error(
           `${project} has no containers. Start it with “docker compose up -d”, and review it again.`,
         );
-      const additions = project ? undefined : firstAdditions(name, draft.files, targets);
-      currentAction.set(review(name, { ...noFiles, ...draft.selection }, draft, false, onDone, additions));
+      const placed = project ? draft : { ...draft, files: withMentionedPaths(draft.files) };
+      const additions = project ? undefined : firstAdditions(name, placed.files, targets);
+      currentAction.set(review(name, { ...noFiles, ...draft.selection }, placed, false, onDone, additions));
     } catch (failure) {
       setError(failure);
     }
