@@ -88,10 +88,12 @@ def test_a_converted_stack_keeps_its_image_when_the_tag_is_pulled(lab, start_nod
     tag = f"{lab.hosts[0].address}:5000/converted:1"
     file = f"""services:
   db: {{image: "{tag}", init: true, command: sleep 1d, environment: ["A=${{A:-1}}"]}}
-  built: {{image: built, init: true, command: sleep 1d}}
+  built: {{image: "{tag}-built", init: true, command: sleep 1d}}
 """
     (tmp_path / "compose.yaml").write_text(file)
-    build(node, "built", "local")
+    build(node, f"{tag}-built", "pushed")
+    node.docker("push", "--quiet", f"{tag}-built")
+    build(node, f"{tag}-built", "local")
     build(node, tag, "16")
     node.docker("push", "--quiet", tag)
     old = node.docker("image", "inspect", "--format", "{{index .RepoDigests 0}}", tag).strip()
@@ -106,6 +108,7 @@ def test_a_converted_stack_keeps_its_image_when_the_tag_is_pulled(lab, start_nod
         body = {"Files": {"compose.yaml": file}, "Variables": variables}
         response = node.api.post(f"/drover/stacks/shop/deploy?{query}", body)
         assert response.status == 200, response.message
+        return response.json()
 
     def image(service):
         return node.docker("service", "inspect", "-f", "{{.Spec.TaskTemplate.ContainerSpec.Image}}", service).strip()
@@ -120,7 +123,8 @@ def test_a_converted_stack_keeps_its_image_when_the_tag_is_pulled(lab, start_nod
     await_running(node, "shop_db", 1)
     await_running(node, "shop_built", 1)
     assert image("shop_db") == f"{tag}@{old.split('@')[1]}"
-    assert image("shop_built") == "built:latest"
+    assert image("shop_built") == f"{tag}-built"
+    assert "shop_built gets the registry's image" in str(deploy("dry-run=1")["Warnings"])
 
     node.docker("pull", "--quiet", tag)
     deploy("resolve-image=changed", A="2")

@@ -112,10 +112,11 @@ void requireSameNetworks(const std::string& service, const ProjectContainer& con
     };
     if (std::ranges::any_of(base::elements(spec["TaskTemplate.Networks"]), isIt)) continue;
     throw base::ApiError(
-        409, ("service " + container.service)
-                 .append(" would not be on the network ")
-                 .append(network)
-                 .append("; add that network to the file, or disconnect the container"));
+        409,
+        ("service " + container.service)
+            .append(" would not be on the network ")
+            .append(network)
+            .append("; add that network and its aliases to the file, or disconnect the container"));
   }
 }
 

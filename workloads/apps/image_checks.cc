@@ -54,6 +54,12 @@ std::string localName(const catalog::Context& context, const std::string& image)
   return {};
 }
 
+bool runsOtherDigest(const Site& site, const services::Service* service,
+                     const std::string& pinned) {
+  return service && site.services.directory.progressOf(*service).running > 0 &&
+         pinOfRunningImage(site, *service) != pinned;
+}
+
 std::string markedImageOf(const JsonEdit& spec) {
   return std::string(base::text(spec[taskLabelsPath], imageIdLabel));
 }
@@ -182,6 +188,12 @@ base::Task<> Checks::resolveImages(const Stack& stack, const DeployRequest& requ
                                           labels::notifiesOfImage({own.begin(), own.end()})));
     if (lookup != lookups.end() && lookup->second.done && !isHeld) {
       pinImage(spec, lookup->second.body);
+      // The plan shows only that a digest is added.
+      if (plainText(running[imagePath]) == image && image.find('@') == image.npos &&
+          runsOtherDigest(site_, stacks_.service(name), plainText(spec[imagePath])))
+        plan.warnings.push_back(
+            ("service " + name).append(" gets the registry's image ").append(image) +
+            " in place of the one that it runs, which may be a local build");
       if (image.find('@') == image.npos)
         resolved.emplace(plainText(spec[imagePath]), stack.authFor(image));
     } else if (!running[imagePath].IsNull()) {
