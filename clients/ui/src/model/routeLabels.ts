@@ -35,6 +35,12 @@ function handwrittenRoute(labels: Texts, hosts: string[]): string | undefined {
   });
 }
 
+function sharedDomain(start: string): Error {
+  return new Error(
+    `${start} this domain, so a protected path could become public. Change the labels of both routes together; a stack has them under Files.`,
+  );
+}
+
 /**
  * Returns the changes of `route`, extended to the other routes of its domain. Those often protect a path, which
  * `route` would serve without that protection under a host or a scheme that they lack. Throws if they cannot follow.
@@ -49,16 +55,13 @@ export function withSiblingRoutes(labels: Texts, route: string, changes: Changes
     (part) => (changes[key(route, part)] ?? "") !== (labels[key(route, part)] ?? ""),
   );
   const isRemoved = changes[key(route, "host")] === null;
+  // No other route takes over the requests of the one that serves the whole domain.
+  if (isRemoved && !labels[key(route, "path")] && siblings.every((each) => labels[key(each, "path")]))
+    return changes;
   const cannotFollow = siblings.find((each) => isRemoved || String(hostsOf(each)) !== String(hostsOf(route)));
-  if (cannotFollow && changed.length > 0)
-    throw new Error(
-      `The route ${cannotFollow} shares this domain, so a protected path could become public. Change the labels of both routes together.`,
-    );
+  if (cannotFollow && changed.length > 0) throw sharedDomain(`The route ${cannotFollow} shares`);
   const handwritten = handwrittenRoute(labels, hostsOf(route));
-  if (handwritten && changed.length > 0)
-    throw new Error(
-      `The route with ${handwritten} may share this domain, so a protected path could become public. Change the labels of both routes together.`,
-    );
+  if (handwritten && changed.length > 0) throw sharedDomain(`The route with ${handwritten} may share`);
   const whole = siblings.find((each) => !labels[key(each, "path")]);
   if (whole && labels[key(route, "path")] && changed.length > 0)
     throw new Error(
@@ -67,6 +70,12 @@ export function withSiblingRoutes(labels: Texts, route: string, changes: Changes
   const copies = siblings.flatMap((each) =>
     changed.map((part) => [key(each, part), changes[key(route, part)] ?? null] as const),
   );
+  const port = changes[key(route, "port")];
+  const ports = siblings
+    .map((each) => key(each, "port"))
+    .filter((each) => !whole && port !== undefined && labels[each] === labels[key(route, "port")])
+    .filter((each) => (port ?? undefined) !== labels[each])
+    .map((each) => [each, port ?? null] as const);
   // A limit on the whole domain also covers its paths, unless it would admit more clients to one.
   const limit = labels[key(route, "path")] ? undefined : changes[key(route, "allow")];
   const isNarrower = (list?: string) =>
@@ -75,5 +84,5 @@ export function withSiblingRoutes(labels: Texts, route: string, changes: Changes
     .map((each) => key(each, "allow"))
     .filter((each) => limit && limit !== labels[key(route, "allow")] && isNarrower(labels[each]))
     .map((each) => [each, limit ?? null] as const);
-  return { ...changes, ...Object.fromEntries([...copies, ...allowed]) };
+  return { ...changes, ...Object.fromEntries([...copies, ...ports, ...allowed]) };
 }

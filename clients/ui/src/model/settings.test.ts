@@ -331,6 +331,9 @@ test("the routes of one domain change together", () => {
   expect(() => withSiblingRoutes(labels, "admin", lb({ "admin.host": "c.test" }))).toThrow(
     "in the route shop",
   );
+  expect(withSiblingRoutes(labels, "shop", lb({ "shop.host": null }))).toEqual(lb({ "shop.host": null }));
+  const moved = withSiblingRoutes(labels, "shop", lb({ "shop.host": "a.test", "shop.port": "81" }));
+  expect(moved["io.drover.lb.admin.port"]).toBe("81");
   expect(withSiblingRoutes(labels, "other", lb({ "other.host": null }))).toEqual(lb({ "other.host": null }));
 });
 
