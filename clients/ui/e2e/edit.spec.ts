@@ -248,6 +248,20 @@ test("a conversion asks about a stopped service, and notices a recreated contain
       (await docker("ps", "--filter=name=queue", "--format={{.Names}}")).match(/^[^.\n]+/gm)?.sort(),
     )
     .toEqual(["queue_db", "queue_worker"]);
+
+  await test.step("go back to Compose, and convert again", async () => {
+    await docker("stack", "rm", "queue");
+    await expect.poll(() => docker("ps", "-aq", "--filter=name=queue")).toBe("");
+    await expect.poll(() => docker("network", "ls", "-q", "--filter=name=queue")).toBe("");
+    await compose("up", "--detach");
+    await page.goto("stacks/queue?tab=configure");
+    await page.getByRole("link", { name: "Convert to a stack" }).click();
+    await page.getByLabel("Upload files").setInputFiles(`${directory}/compose.yaml`);
+    await expect(page.getByLabel("Content of compose.yaml")).toContainText("worker");
+    await button(page, "Review").click();
+    await complete(page, "Convert", confirming("queue"));
+    await expect(page.locator(".page-head .status")).toHaveText("Running");
+  });
   drover("stack", "rm", "--force", "queue");
 });
 

@@ -1,4 +1,4 @@
-import { get } from "../api/client";
+import { get, messageOf } from "../api/client";
 import type { Deployment } from "../api/deploy";
 import type { StackFiles } from "../api/drover";
 import type { Container, Texts } from "../api/types";
@@ -6,6 +6,7 @@ import { FileChanges } from "../components/PlanView";
 import { docker, option } from "../model/commands";
 import { adaptedSource, type StartMode } from "../model/conversion";
 import { editedSource, noFiles, withVariables } from "../model/deploy";
+import { sentence } from "../model/format";
 import { activeProfiles, idleServices } from "../model/project";
 import { projectLabel } from "../model/states";
 import type { Action, Field } from "./action";
@@ -15,6 +16,7 @@ import { takeDown } from "./stacks";
 interface Conversion {
   name: string;
   containers: Container[];
+  formerRevision?: number;
   files: Texts;
   variables: Texts;
   /** Gets the adapted files before the containers are removed, from which they were derived. */
@@ -45,7 +47,8 @@ async function requireSameContainers(
 }
 
 /** Throws if the files cannot be those of the project. */
-export function convertProject({ name, containers, files, variables, keep, onDone }: Conversion): Action {
+export function convertProject(conversion: Conversion): Action {
+  const { name, containers, formerRevision = 0, files, variables, keep, onDone } = conversion;
   const { ComposeFiles } = adaptedSource(files, name, containers);
   const Profiles = activeProfiles({ Files: files, ComposeFiles }, containers);
   const idle = idleServices(files, containers);
@@ -59,7 +62,7 @@ export function convertProject({ name, containers, files, variables, keep, onDon
     return {
       stack: name,
       verb: "deploy",
-      version: 0,
+      version: formerRevision,
       // A conversion must not also update the images, and neither may a later pull of their tags.
       query: { "resolve-image": "local" },
       planQuery: { "without-project": 1 },
@@ -100,7 +103,11 @@ export function convertProject({ name, containers, files, variables, keep, onDon
       const source = sourceOf(values);
       keep(source.Files, { ComposeFiles: source.ComposeFiles, Profiles });
       progress("Removing the project's containers");
-      return takeDown(name, containers);
+      await takeDown(name, containers).catch((error: unknown) => {
+        throw new Error(
+          `${sentence(messageOf(error))} The application may be down. Choose Convert again, or run “docker compose up -d”.`,
+        );
+      });
     },
     afterFailure:
       "The project's containers have been removed, so the application is down until you deploy it.",

@@ -19,6 +19,8 @@ export interface Stack {
   containers: Container[];
   /** Absent for a Compose project. */
   record?: StackRecord;
+  /** The last revision of a removed stack, whose name a Compose project now has. */
+  formerRevision?: number;
 }
 
 /** A service of a stack, or the containers of one service of a Compose project. */
@@ -42,12 +44,14 @@ export function stacksOf(services: Service[], containers: Container[], records: 
   const byName = new Map(records.map((each) => [each.Name, each]));
   const byService = groupBy(services, (each) => each.Spec.Labels?.[stackLabel]);
   const byContainer = groupBy(containers, stackOf);
-  return [...new Set([...byService.keys(), ...byContainer.keys(), ...byName.keys()])].map((name) => ({
-    name,
-    services: byService.get(name) ?? [],
-    containers: byContainer.get(name) ?? [],
-    record: byName.get(name),
-  }));
+  return [...new Set([...byService.keys(), ...byContainer.keys(), ...byName.keys()])].map((name) => {
+    const stack = { name, services: byService.get(name) ?? [], containers: byContainer.get(name) ?? [] };
+    const record = byName.get(name);
+    // "docker stack rm" leaves the record.
+    return record && !record.Git && ["removed", "failed"].includes(record.State) && isProject(stack)
+      ? { ...stack, formerRevision: record.Revision }
+      : { ...stack, record };
+  });
 }
 
 export function isProject(stack: Stack): boolean {
