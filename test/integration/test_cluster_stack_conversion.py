@@ -13,7 +13,7 @@ FILE = """services:
     command: sleep 1d
     ports: ["${BIND:-0.0.0.0}:8101:80"]
     cap_add: [NET_ADMIN]
-    labels: [io.drover.lb.web.host=shop.example]
+    labels: [io.drover.lb.web.host=shop.example, team=shop]
     environment:
       TEXT: "{{ .Message }}"
 """
@@ -23,7 +23,9 @@ def test_a_project_that_a_stack_would_change_is_refused(start_node, tmp_path):
     node = start_node(1, *ACCESS_ARGS)
     (tmp_path / "compose.yaml").write_text(FILE)
     (tmp_path / ".env").write_text("BIND=127.0.0.1\n")
-    node.docker("tag", "busybox", "app")
+    defaults = ["LABEL vendor=example", "USER 0", 'ENTRYPOINT ["env"]', "ENV MODE=live", "EXPOSE 81"]
+    plain = node.docker("create", "busybox").strip()
+    node.docker("commit", *(f"--change={each}" for each in defaults), plain, "app")
     node.docker("compose", "--project-directory", tmp_path, "-p", "shop", "up", "--detach")
     node.init()
 

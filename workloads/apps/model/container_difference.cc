@@ -49,7 +49,7 @@ bool hasPrefix(const std::string& key, std::initializer_list<std::string_view> p
 // Compose and drover add labels of their own. Of drover's, these decide who reaches a service, and
 // how its data is protected.
 bool isComparedLabel(const std::string& key) {
-  return !hasPrefix(key, {"com.docker.", "desktop.docker.io/", "io.drover."}) ||
+  return !hasPrefix(key, {"com.docker.", "desktop.docker.io/", "drover.", "io.drover."}) ||
          hasPrefix(key, {"io.drover.lb.", "io.drover.publish.", "io.drover.policy.",
                          "io.drover.backup.", "io.drover.snapshot.", "io.drover.failover.",
                          "io.drover.replica.", "io.drover.cron."});
