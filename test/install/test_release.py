@@ -88,6 +88,17 @@ def test_one_line_leads_to_a_working_cluster_and_ui(release, debian, tmp_path):
         assert not (servers.root(1) / "var/lib/drover/before-upgrade/stale").exists()
 
 
+def test_the_line_of_the_web_ui_joins_a_bare_server(release, tmp_path):
+    """The line has the form that Nodes > Add node shows."""
+    with Servers("joining", 2, tmp_path) as servers, served(servers, release.parent):
+        succeeds(one_line(servers, 1, "--advertise eth0"))  # the default route leads to a NAT
+        issued = json.loads(servers.shell(1, """docker drover api /drover/join-tokens --data '{"ValidFor": "1h"}'"""))
+        line = (f"curl -fsSLo drover-install.sh {issued['Installer']} && echo {issued['Token']} | "
+                f"sudo sh drover-install.sh --join {issued['Addresses'][0]} --token-file /dev/stdin")
+        succeeds(servers.attempt("ssh", "-tt", "admin@server-2", line))
+        assert servers.shell(1, "docker node ls --format {{.Status}}").split() == ["Ready", "Ready"]
+
+
 def test_the_package_works_on_the_next_debian(release, tmp_path):
     """Its systemd does not start on a machine with cgroup v1, so the test starts the daemons."""
     with Servers("release", 1, tmp_path, "forky", "--minimal") as servers:
