@@ -70,19 +70,29 @@ export function withSiblingRoutes(labels: Texts, route: string, changes: Changes
   const copies = siblings.flatMap((each) =>
     changed.map((part) => [key(each, part), changes[key(route, part)] ?? null] as const),
   );
-  const port = changes[key(route, "port")];
-  const ports = siblings
-    .map((each) => key(each, "port"))
-    .filter((each) => !whole && port !== undefined && labels[each] === labels[key(route, "port")])
-    .filter((each) => (port ?? undefined) !== labels[each])
-    .map((each) => [each, port ?? null] as const);
-  // A limit on the whole domain also covers its paths, unless it would admit more clients to one.
-  const limit = labels[key(route, "path")] ? undefined : changes[key(route, "allow")];
-  const isNarrower = (list?: string) =>
-    !list || items(limit ?? "").every((each) => items(list).includes(each));
-  const allowed = siblings
-    .map((each) => key(each, "allow"))
-    .filter((each) => limit && limit !== labels[key(route, "allow")] && isNarrower(labels[each]))
-    .map((each) => [each, limit ?? null] as const);
+  const isSame = (sibling: string, ...parts: string[]) =>
+    parts.every((part) => labels[key(sibling, part)] === labels[key(route, part)]);
+  const copy = (part: string, to: string[]) =>
+    whole || (changes[key(route, part)] ?? "") === (labels[key(route, part)] ?? "")
+      ? []
+      : to.map((each) => [key(each, part), changes[key(route, part)] ?? null] as const);
+  const ports =
+    key(route, "port") in changes
+      ? copy(
+          "port",
+          siblings.filter((each) => isSame(each, "port", "service", "url")),
+        )
+      : [];
+  // A limit on the whole domain also covers the paths that had the same clients, unless it admits more of them.
+  const [before, after] = [items(labels[key(route, "allow")]), items(changes[key(route, "allow")] ?? "")];
+  const isNarrower =
+    after.length > 0 && (before.length === 0 || after.every((each) => before.includes(each)));
+  const allowed =
+    isNarrower && !labels[key(route, "path")]
+      ? copy(
+          "allow",
+          siblings.filter((each) => isSame(each, "allow")),
+        )
+      : [];
   return { ...changes, ...Object.fromEntries([...copies, ...ports, ...allowed]) };
 }

@@ -352,6 +352,13 @@ test("a form does not open a path to more clients", () => {
     withSiblingRoutes(labels, "shop", { ...site, [allow]: list })[adminAllow];
   expect(adminsAfter("::1")).toBe("::1");
   expect(adminsAfter("::1,::2,::3")).toBeUndefined();
+  const hook = {
+    "io.drover.lb.a.host": "a.test",
+    "io.drover.lb.a.path": "/a",
+    "io.drover.lb.a.service": "api",
+  };
+  const edit = { ...site, [allow]: "::1", "io.drover.lb.shop.port": "81" };
+  expect(withSiblingRoutes({ ...site, ...hook }, "shop", edit)).toEqual(edit);
 
   const rename = (key: string, value: string) => () =>
     withSiblingRoutes({ ...site, [key]: value }, "shop", { ...site, [host]: "a.test,www.a.test" });
