@@ -15,8 +15,8 @@ services:
         - MODE=test
 `;
 
-function deploy(Files: Record<string, string>): void {
-  drover("api", "/drover/stacks/blog/deploy?resolve-image=never", "--data", JSON.stringify({ Files }));
+function deploy(Files: Record<string, string>, stack = "blog"): void {
+  drover("api", `/drover/stacks/${stack}/deploy?resolve-image=never`, "--data", JSON.stringify({ Files }));
 }
 
 function storedFile(): string {
@@ -25,6 +25,36 @@ function storedFile(): string {
   };
   return Files["compose.yaml"] ?? "";
 }
+
+test("HTTPS for a domain waits for the service that serves one of its paths", async ({ page }) => {
+  const service = (name: string) => `  ${name}:
+    image: busybox
+    init: true
+    command: httpd -f -h /etc
+    labels:
+      io.drover.lb.${name}.host: two.example
+`;
+  deploy(
+    { "compose.yaml": `services:\n${service("web")}${service("api")}      io.drover.lb.api.path: /api\n` },
+    "two",
+  );
+  await page.goto("stacks/two?tab=configure");
+  const turnOn = async (name: string, url: string) => {
+    await expect(page.getByRole("link", { name: url, exact: true })).toBeVisible();
+    await button(page.getByRole("list", { name: `Configuration of two-${name}` }), "Edit domain").click();
+    await dialogOf(page).getByLabel("HTTPS").selectOption("On, and redirect HTTP");
+  };
+  await turnOn("web", "http://two.example/api");
+  await expect(dialogOf(page)).toContainText("but not https://two.example/api");
+  await checkLooks(page, "domain-paths");
+  await button(dialogOf(page), "Cancel").click();
+  await turnOn("api", "http://two.example/api");
+  await complete(page, "Deploy");
+  await turnOn("web", "https://two.example/api");
+  await complete(page, "Deploy");
+  await expect(page.getByRole("link", { name: "https://two.example", exact: true })).toBeVisible();
+  drover("stack", "rm", "--force", "two");
+});
 
 test("forms edit a stack's file", async ({ page }) => {
   deploy({ "compose.yaml": file });

@@ -6,6 +6,7 @@ import { Steps, stepOf, useExplanation } from "../components/Why";
 import { Warning } from "../components/states";
 import { useDebounced } from "../components/useDebounced";
 import { variableChanges } from "../model/deploy";
+import { otherPaths, requirePathsServed, usesHttps } from "../model/domainPaths";
 import { editedEnv, formatEnv } from "../model/env";
 import { hostsOf, items, lines, routePrefix, withoutScheme } from "../model/input";
 import { parseCpus, parseMemory } from "../model/limits";
@@ -35,12 +36,21 @@ function DnsCheck({ typed }: { typed: string }): ReactElement | null {
 
 const httpsChoices: Texts = { "On, and redirect HTTP": "redirect", "HTTPS only": "true", Off: "" };
 
-/** Edits the route `known`, or adds the first one, unless the workload has an `other` route. */
-export function domainForm(service: string, labels: Texts, known?: string, other?: string): Form {
+interface KnownRoutes {
+  /** The route to edit. Without one, the form adds the first route. */
+  known?: string;
+  /** A route of the workload that no form can edit. It prevents adding one. */
+  other?: string;
+  /** Those of all routes in the cluster. */
+  urls?: string[];
+}
+
+export function domainForm(service: string, labels: Texts, { known, other, urls = [] }: KnownRoutes): Form {
   const prefix = known ? `io.drover.lb.${known}.` : routePrefix(service);
   const tls = labels[`${prefix}tls`] ?? "";
-  const isOff = /^(|false|no|off|0)$/i.test(tls);
-  const choice = known && (isOff ? "Off" : tls === "redirect" ? "On, and redirect HTTP" : "HTTPS only");
+  const paths = known ? otherPaths(labels, known, urls) : [];
+  const choice =
+    known && (!usesHttps(tls) ? "Off" : tls === "redirect" ? "On, and redirect HTTP" : "HTTPS only");
   return {
     label: known && known !== hostRoutes(labels)[0] ? `Domain of ${known}` : "Domain",
     subject: "the domain",
@@ -74,7 +84,17 @@ export function domainForm(service: string, labels: Texts, known?: string, other
         hint: "Addresses and subnets, such as 203.0.113.0/24.",
       },
     },
-    preview: ({ hosts = "" }) => <DnsCheck typed={hosts} />,
+    preview: ({ hosts = "" }) => (
+      <>
+        <DnsCheck typed={hosts} />
+        {paths.length > 0 && (
+          <Warning>
+            Other routes serve {paths.join(", ")} on this domain. They keep their own names, HTTPS and allowed
+            clients.
+          </Warning>
+        )}
+      </>
+    ),
     changes({ hosts = "", port = "", https = "", allow }) {
       const host = hosts === labels[`${prefix}host`] ? hosts : hostsOf(hosts).join(",");
       if (host && other)
@@ -93,7 +113,10 @@ export function domainForm(service: string, labels: Texts, known?: string, other
             [`${prefix}tls`]: (https === choice ? tls : httpsChoices[https]) || null,
             [`${prefix}allow`]: items(allow).join(",") || null,
           };
-      return known ? withSiblingRoutes(labels, known, own) : own;
+      if (!known) return own;
+      const all = withSiblingRoutes(labels, known, own);
+      requirePathsServed(labels, known, own, urls);
+      return all;
     },
   };
 }

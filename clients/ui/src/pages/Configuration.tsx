@@ -7,7 +7,14 @@ import * as forms from "../actions/forms";
 import { editContainer } from "../actions/recreate";
 import { useStackFiles } from "../api/deploy";
 import type { Stack as StackRecord, StackFiles } from "../api/drover";
-import { useBackupTargets, useContainers, useNetworks, useServices, useVolumes } from "../api/queries";
+import {
+  useBackupTargets,
+  useContainers,
+  useNetworks,
+  useRoutes,
+  useServices,
+  useVolumes,
+} from "../api/queries";
 import { createStore } from "../api/store";
 import type { ContainerDetails, Service } from "../api/types";
 import { ActionButton } from "../components/buttons";
@@ -42,13 +49,17 @@ function Forms({ name, workload, choices, first, deployed }: FormsProps): ReactE
     text,
   ];
   const routes = hostRoutes(labels);
+  // A node of an earlier release sends no URLs.
+  const urls = useRoutes().data?.Routes.flatMap((each) => each.URLs ?? []);
   const otherRoute =
     anyRoute(labels, environment) ?? (deployed && anyRoute(deployed.labels, deployed.environment));
   const rows = [
     ...(first ? [first] : []),
     ...(routes.length > 0
-      ? routes.map((route) => row(forms.domainForm(name, labels, route), routeAddress(labels, route)))
-      : [row(forms.domainForm(name, labels, undefined, otherRoute), otherRoute)]),
+      ? routes.map((route) =>
+          row(forms.domainForm(name, labels, { known: route, urls }), routeAddress(labels, route)),
+        )
+      : [row(forms.domainForm(name, labels, { other: otherRoute }), otherRoute)]),
     row(forms.variablesForm(environment), joined(Object.keys(environment))),
     row(forms.mountsForm(mounts), joined(Object.keys(mounts))),
     row(

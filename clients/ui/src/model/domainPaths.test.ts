@@ -1,0 +1,30 @@
+import { expect, test } from "vitest";
+import { otherPaths, requirePathsServed } from "./domainPaths";
+
+const labels = {
+  "io.drover.lb.web.host": "a.test",
+  "io.drover.lb.admin.host": "a.test",
+  "io.drover.lb.admin.path": "/admin/",
+};
+const urls = ["http://a.test", "http://a.test/admin/", "http://a.test/api", "http://b.test/other"];
+
+test("only the paths of other workloads on the same domain count", () => {
+  expect(otherPaths(labels, "web", urls)).toEqual(["/api"]);
+  expect(otherPaths(labels, "admin", urls)).toEqual([]);
+});
+
+test("another service's path has to get a name or HTTPS first", () => {
+  const change =
+    (host: string | null, tls: string | null, more: string[] = []) =>
+    () =>
+      requirePathsServed(labels, "web", { "io.drover.lb.web.host": host, "io.drover.lb.web.tls": tls }, [
+        ...urls,
+        ...more,
+      ]);
+  expect(change("a.test", null)).not.toThrow();
+  expect(change(null, null)).not.toThrow();
+  expect(change("a.test", "redirect")).toThrow("but not https://a.test/api");
+  expect(change("a.test", "redirect", ["https://a.test:8443/api"])).not.toThrow();
+  expect(change("a.test,www.a.test", null)).toThrow("but not http://www.a.test/api");
+  expect(change("www.a.test", null, ["http://www.a.test/api"])).not.toThrow();
+});
