@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { example, locateUploads, withMentionedPaths } from "./uploads";
+import { example, locateUploads, misplacedFiles } from "./uploads";
 
 const pathsOf = (main: string, name: string, text = "A=1") =>
   locateUploads({ "compose.yaml": main }, { [name]: text }, false)[0]?.paths;
@@ -33,7 +33,16 @@ test("a file that nothing names may belong in a mounted directory", () => {
   expect(pathsOf(main, ".env")).toEqual([".env"]);
 });
 
-test("a file that came first moves to the path that the Compose file names", () => {
-  const files = { "compose.yaml": "volumes: [./late/x.ini:/x]\nenv_file: api/.env", "x.ini": "", ".env": "" };
-  expect(Object.keys(withMentionedPaths(files))).toEqual(["compose.yaml", "late/x.ini", ".env"]);
+test("a file that came before the Compose file may belong elsewhere", () => {
+  const main = "volumes: [./late/x.ini:/x, ./top.ini:/t, ./site:/www]\nenv_file: api/.env";
+  const files = { "compose.yaml": main, "x.ini": "", "top.ini": "", "index.html": "", ".env": "" };
+  expect(misplacedFiles(files).map(({ paths }) => paths)).toEqual([
+    ["late/x.ini", "x.ini"],
+    ["site/index.html", "index.html"],
+  ]);
+});
+
+test("a URL is no path", () => {
+  for (const url of ["http://localhost:80/index.html", "localhost/index.html", "web:80/index.html"])
+    expect(pathsOf(`test: wget ${url}`, "index.html")).toEqual(["index.html"]);
 });

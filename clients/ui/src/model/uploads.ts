@@ -15,6 +15,8 @@ export interface Upload {
   text: string;
   /** The user has to choose if there are several. */
   paths: string[];
+  /** The file is at the top level meanwhile. */
+  isStored?: boolean;
 }
 
 /** Returns the name under which Compose reads an uploaded file of a new stack. */
@@ -42,6 +44,7 @@ function mentionedPaths(name: string, sets: Texts[]): string[] {
     .flatMap(([, text]) =>
       text
         .replace(/^\s*#.*/gm, "")
+        .replace(/(\w+:\/\/|\blocalhost\b|:\d+\/)\S*/g, "")
         .replace(/\$(PWD|\{PWD\})\//g, "./")
         .split(/[\s:"',[\]{}]+/),
     )
@@ -68,16 +71,6 @@ function mountedDirectories(sets: Texts[]): string[] {
 
 const composeInput = /^\.env$|compose\./;
 
-/** Moves each file that was uploaded before the Compose file to the one path under which that names it. */
-export function withMentionedPaths(files: Texts): Texts {
-  const pathOf = (name: string) => {
-    const [path, ...others] =
-      name.includes("/") || composeInput.test(name) ? [] : mentionedPaths(name, [files]);
-    return path && others.length === 0 && !(path in files) ? path : name;
-  };
-  return Object.fromEntries(Object.entries(files).map(([name, text]) => [pathOf(name), text]));
-}
-
 /** `uploads` has the texts by name. Unless `keepsNames` is set, Compose files get their usual names. */
 export function locateUploads(files: Texts, uploads: Texts, keepsNames: boolean): Upload[] {
   return Object.entries(uploads).map(([name, text]) => {
@@ -97,4 +90,20 @@ export function locateUploads(files: Texts, uploads: Texts, keepsNames: boolean)
     const isAtTop = inner.length === 0 || mentioned.includes(name) || isReadByCompose;
     return { name, text, paths: isAtTop ? [top, ...inner] : inner };
   });
+}
+
+/** Returns the files at the top level that may belong elsewhere, as when they came before the Compose file. */
+export function misplacedFiles(files: Texts): Upload[] {
+  return Object.entries(files)
+    .filter(
+      ([name]) =>
+        !name.includes("/") && !composeInput.test(name) && !mentionedPaths(name, [files]).includes(name),
+    )
+    .flatMap(([name, text]) => {
+      const paths =
+        locateUploads(files, { [name]: text }, false)[0]?.paths.filter(
+          (each) => each.includes("/") && !(each in files),
+        ) ?? [];
+      return paths.length > 0 ? { name, text, paths: [...paths, name], isStored: true } : [];
+    });
 }

@@ -14,7 +14,7 @@ import { neededVariables } from "../../model/env";
 import { projectFiles } from "../../model/project";
 import { unusedFiles } from "../../model/stackSettings";
 import { isProject } from "../../model/stacks";
-import { example, locateUploads, withMentionedPaths, type Upload } from "../../model/uploads";
+import { example, locateUploads, misplacedFiles, type Upload } from "../../model/uploads";
 import { review } from "./Files";
 import { FileSet } from "./FileSet";
 import { useGitSource } from "./GitSource";
@@ -55,6 +55,7 @@ export default function NewStack(): ReactElement {
     goTo(linkTo("stacks", name));
   };
   const [unplaced, setUnplaced] = useState<Upload[]>([]);
+  const [chosenPaths, setChosenPaths] = useState<string[]>([]);
   const upload = async (chosen: File[]) => {
     const uploads = locateUploads(draft.files, await readUploads(chosen), !!project);
     const placed = uploads
@@ -64,7 +65,11 @@ export default function NewStack(): ReactElement {
     setUnplaced((earlier) => [...earlier, ...uploads.filter(({ paths }) => paths.length > 1)]);
   };
   const place = (chosen: Upload, path: string) => {
-    save({ ...draft, files: { ...draft.files, [path]: chosen.text } });
+    const others = Object.entries(draft.files).filter(([each]) => !chosen.isStored || each !== chosen.name);
+    const text = (chosen.isStored ? draft.files[chosen.name] : undefined) ?? chosen.text;
+    save({ ...draft, files: { ...Object.fromEntries(others), [path]: text } });
+    setChosenPaths([...chosenPaths, path]);
+    setError(undefined);
     setUnplaced(unplaced.filter((each) => each !== chosen));
   };
   const open = () => {
@@ -84,9 +89,13 @@ export default function NewStack(): ReactElement {
         throw new Error(
           `${project} has no containers. Start it with “docker compose up -d”, and review it again.`,
         );
-      const placed = project ? draft : { ...draft, files: withMentionedPaths(draft.files) };
-      const additions = project ? undefined : firstAdditions(name, placed.files, targets);
-      currentAction.set(review(name, { ...noFiles, ...draft.selection }, placed, false, onDone, additions));
+      const misplaced = project
+        ? []
+        : misplacedFiles(draft.files).filter((each) => !chosenPaths.includes(each.name));
+      setUnplaced(misplaced);
+      if (misplaced[0]) throw new Error(`Choose the path of ${misplaced[0].name} first.`);
+      const additions = project ? undefined : firstAdditions(name, draft.files, targets);
+      currentAction.set(review(name, { ...noFiles, ...draft.selection }, draft, false, onDone, additions));
     } catch (failure) {
       setError(failure);
     }
