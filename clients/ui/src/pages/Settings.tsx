@@ -31,6 +31,8 @@ interface ObjectsProps<Row> {
   isProtected?: (row: Row) => boolean;
   /** Removes one, after "docker". */
   removeCommand: string;
+  /** What a removal causes. */
+  consequence?: string;
   idOf: (row: Row) => string;
   columns: Column<Row>[];
   empty: string;
@@ -44,6 +46,7 @@ function Objects<Row>({
   permissions: [toRead, toRemove],
   isProtected,
   removeCommand,
+  consequence,
   idOf,
   columns,
   empty,
@@ -59,6 +62,7 @@ function Objects<Row>({
         rowAction?.(id),
         removal({
           name: id,
+          description: consequence,
           permission: isProtected?.(row) ? "admin" : toRemove,
           route: `${route}/${encodeURIComponent(id)}`,
           command: docker(removeCommand, id),
@@ -120,6 +124,7 @@ function ClusterSettings(): ReactElement {
         route="/drover/backup/targets"
         permissions={["admin", "admin"]}
         removeCommand="drover backup target rm"
+        consequence="The volumes that use this target are no longer backed up. The backups that it holds are not deleted."
         idOf={(row) => row.Name}
         actions={[addBackupTarget]}
         empty="There is no target, so nothing is backed up outside the cluster."
