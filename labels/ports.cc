@@ -42,7 +42,7 @@ class Meeting {
   // The first of the ports that it gets; nothing if it cannot be met.
   std::optional<uint16_t> meet(const PortRequest& request) {
     Range range{request.first, request.last, request.protocol,
-                isWildcard(request.ip) ? ip_ : request.ip};
+                isWildcard(request.ip) && !ip_.empty() ? ip_ : request.ip};
     if (!request.leavesChoice()) {
       if (!isFree(range)) return std::nullopt;
       given_.push_back(range);

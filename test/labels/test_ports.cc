@@ -28,6 +28,11 @@ bool fit(Wishes requests, Uses taken, const char* ip = "") {
 
 }  // namespace
 
+Test(ports, the_wildcards_of_both_families_share_a_port) {
+  cr_expect(fit({request(80, 0, "0.0.0.0"), request(80, 0, "::")}, {}));
+  cr_expect_not(fit({request(80), request(80, 0, "::")}, {}));
+}
+
 Test(ports, protocol_and_address_tell_ports_apart) {
   cr_expect(fit({request(80)}, {}));
   cr_expect_not(fit({request(80)}, {{80, Protocol::tcp, ""}}));
