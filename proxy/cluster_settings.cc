@@ -72,6 +72,14 @@ void requireEffect(const api::ClusterSettings& all, const api::TextMap& before,
   }
 }
 
+void requireNonePending(const SharedSettings& settings) {
+  if (settings.isPending(base::unixTime()))
+    throw base::ApiError(
+        409,
+        "the last change is still pending; run \"docker drover config confirm\" or "
+        "\"docker drover config revert\" first");
+}
+
 void addNodeState(api::ClusterSettings& all, const std::string& node, const std::string& state) {
   const rapidjson::Document json = base::parseJson(state);
   const api::TextMap own = base::textMap(json, "Own");
@@ -222,15 +230,55 @@ base::Task<api::ClusterSettings> ClusterSettings::list() {
   co_return all;
 }
 
+base::Task<> ClusterSettings::replace(SharedSettings current, SharedSettings next) {
+  auto change = [&](std::optional<SharedSettings>& settings) {
+    if (encodeSharedSettings(settings.value_or(SharedSettings())) != encodeSharedSettings(current))
+      throw base::ApiError(409, "someone else has changed the settings meanwhile; try again");
+    settings = next;
+    return true;
+  };
+  co_await context_.whole.store.update(sharedSettingsKind, "", change);
+}
+
+api::TextMap ClusterSettings::confirmed() const {
+  const SharedSettings settings = stored();
+  return settings.revertsAt == 0 ? settings.values : settings.previous;
+}
+
+base::Task<> ClusterSettings::add(api::TextMap values) {
+  const SharedSettings current = stored();
+  requireNonePending(current);
+  const api::TextMap before = current.at(base::unixTime());
+  const SharedSettings next{
+      withChanges(before, api::MapChanges(values.begin(), values.end())), {}, 0};
+  co_await checkOnAllNodes(before, next.values, false);
+  co_await replace(current, next);
+}
+
+base::Task<api::Texts> ClusterSettings::restore(api::TextMap saved, bool takesOver) {
+  api::Texts warnings;
+  const std::vector<RestoredSettings> groups = settingsToRestore(saved, confirmed(), takesOver);
+  for (const RestoredSettings& each : groups) {
+    std::string why = each.whyLeftOut;
+    try {
+      if (why.empty()) co_await add(each.values);
+    } catch (const base::ApiError& error) {
+      if (error.status() != 400) throw;
+      why = error.what();
+    }
+    if (!why.empty())
+      warnings.push_back(("the setting " + changesText({}, each.values))
+                             .append(" was not restored: ")
+                             .append(why));
+  }
+  co_return warnings;
+}
+
 base::Task<api::ClusterSettings> ClusterSettings::change(const catalog::ApiRequest& request,
                                                          const api::SettingChanges& body) {
   const int64_t confirmWithin = confirmationSeconds(body.confirmWithin);
   const SharedSettings current = stored();
-  if (current.isPending(base::unixTime()))
-    throw base::ApiError(
-        409,
-        "the last change is still pending; run \"docker drover config confirm\" or "
-        "\"docker drover config revert\" first");
+  requireNonePending(current);
   const api::TextMap before = current.at(base::unixTime());
   const api::TextMap after = withChanges(before, body.changes);
   request.extras.audited["Settings"] = changesText(before, after);
@@ -242,15 +290,9 @@ base::Task<api::ClusterSettings> ClusterSettings::change(const catalog::ApiReque
     const api::ClusterSettings now = co_await list();
     requireEffect(now, before, after, context_.agent.nodes().size());
   }
-  auto replace = [&](std::optional<SharedSettings>& settings) {
-    if (encodeSharedSettings(settings.value_or(SharedSettings())) != encodeSharedSettings(current))
-      throw base::ApiError(409, "someone else has changed the settings meanwhile; try again");
-    settings = canLockOut(before, after)
-                   ? SharedSettings{after, before, base::unixTime() + confirmWithin}
-                   : SharedSettings{after, {}, 0};
-    return true;
-  };
-  co_await context_.whole.store.update(sharedSettingsKind, "", replace);
+  SharedSettings next{after, {}, 0};
+  if (canLockOut(before, after)) next = {after, before, base::unixTime() + confirmWithin};
+  co_await replace(current, next);
   api::ClusterSettings all = co_await list();
   const api::Texts changed = changedSettings(before, after);
   for (const api::ClusterSetting& each : all.settings) {

@@ -32,12 +32,19 @@ class ClusterSettings {
   const std::string& error() const { return error_; }
   // Returns the names of the stored settings for which this node has another value of its own.
   api::Texts overridden() const;
+  // Returns the values without a change that is still pending.
+  api::TextMap confirmed() const;
+  // Stores those of a backup's values that this cluster has not set, and returns a warning for each
+  // one that it leaves out. Throws base::ApiError if the nodes cannot check or store them.
+  base::Task<api::Texts> restore(api::TextMap saved, bool takesOver);
 
  private:
   SharedSettings stored() const;
   std::string check(const std::string& request) const;
   std::string state() const;
   base::Task<> checkOnAllNodes(api::TextMap before, api::TextMap after, bool isForced);
+  base::Task<> add(api::TextMap values);
+  base::Task<> replace(SharedSettings current, SharedSettings next);
   base::Task<api::ClusterSettings> list();
   base::Task<api::ClusterSettings> change(const catalog::ApiRequest& request,
                                           const api::SettingChanges& body);

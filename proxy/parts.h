@@ -59,6 +59,8 @@ struct Parts : Foundation {
         nodeAddress(context, daemon, options.kernel, overlay.dataPath, options.agent.stateDir) {
     pools.setDns([this] { return pools::Dns{zones.longestTtl(), zones.failingZone()}; });
     storage.site.runsCommand = [this](const std::string& id) { return cron.commands.runsIn(id); };
+    storage.site.clusterSettings = std::bind_front(&ClusterSettings::confirmed, &clusterSettings);
+    storage.site.restoreSettings = std::bind_front(&ClusterSettings::restore, &clusterSettings);
     cron.commands.isStopping = [this](const std::string& id) {
       return areCommandsHeld(storage.site, id);
     };

@@ -33,6 +33,29 @@ api::Texts changedSettings(const api::TextMap& before, const api::TextMap& after
   return {names.begin(), names.end()};
 }
 
+std::vector<RestoredSettings> settingsToRestore(const api::TextMap& saved,
+                                                const api::TextMap& present, bool takesOver) {
+  std::vector<RestoredSettings> groups;
+  RestoredSettings acme;
+  const char* const whyInDrill =
+      takesOver ? "" : "it needs --take-over, because the domains lead to the old cluster";
+  for (const auto& [name, value] : saved) {
+    if (present.contains(name)) {
+      if (present.at(name) != value)
+        groups.push_back({{{name, value}}, "this cluster has its own value"});
+    } else if (name.starts_with("acme_")) {
+      acme.values[name] = value;
+    } else if (name == "balance_nodes") {
+      groups.push_back({{{name, value}}, "it selects nodes of the old cluster"});
+    } else {
+      groups.push_back({{{name, value}}, name == "web_url" ? whyInDrill : ""});
+    }
+  }
+  acme.whyLeftOut = whyInDrill;
+  if (!acme.values.empty()) groups.push_back(std::move(acme));
+  return groups;
+}
+
 bool canLockOut(const api::TextMap& before, const api::TextMap& after) {
   return std::ranges::any_of(changedSettings(before, after), [&](const std::string& name) {
     if (name == "local_passwords") return after.contains(name) && after.at(name) == "off";

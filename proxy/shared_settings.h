@@ -35,4 +35,13 @@ api::Texts changedSettings(const api::TextMap& before, const api::TextMap& after
 // Returns whether an admin who signs in now may be unable to do so afterwards.
 bool canLockOut(const api::TextMap& before, const api::TextMap& after);
 
+struct RestoredSettings {
+  api::TextMap values;
+  std::string whyLeftOut = {};
+};
+// Returns the saved values that differ from the present ones, in groups that are valid only
+// together.
+std::vector<RestoredSettings> settingsToRestore(const api::TextMap& saved,
+                                                const api::TextMap& present, bool takesOver);
+
 }  // namespace proxy

@@ -169,6 +169,7 @@ std::string ClusterBackup::describe(const Target& target) const {
   }
   json.endObject().member("environment", cluster::ownEnvironmentName(site_.context.agent));
   json.members("access", site_.context.whole.store.list(catalog::textKind(cluster::accessObjects)));
+  if (site_.clusterSettings) json.members("settings", site_.clusterSettings());
   json.list("pools");
   for (const auto& [id, pool] : site_.context.store.list(catalog::textKind("pool/")))
     json.value(base::text(base::child(base::parseJson(pool), "spec"), "Name"));

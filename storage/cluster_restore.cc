@@ -22,6 +22,7 @@ class ClusterRestore {
     co_await load();
     co_await restoreUsers();
     co_await storeTarget();
+    co_await restoreSettings();
     run_.job.progress = "Restoring networks, secrets and configs";
     const std::map<std::string, std::string> objects = base::textMap(run_.state, "objects");
     for (const auto& each : objects)
@@ -104,6 +105,16 @@ class ClusterRestore {
                                "; move nodes into it with \"docker node update --label-add "
                                "io.drover.environment=" +
                                saved + " NODE\", and run this command again on one of them");
+  }
+
+  // They come before the workloads, because publish_allow protects the ports of those.
+  base::Task<> restoreSettings() {
+    if (!site_.restoreSettings) co_return;
+    run_.job.progress = "Restoring the cluster's settings";
+    Site::Settings saved = base::textMap(run_.state, "settings");
+    std::vector<std::string> warnings =
+        co_await site_.restoreSettings(std::move(saved), takesOver_);
+    std::ranges::move(warnings, std::back_inserter(run_.job.warnings));
   }
 
   // It stays read-only until the end, so that a half-restored cluster never replaces the backup.

@@ -90,6 +90,11 @@ struct Site {
   Reports reports;
   // Whether a scheduled command is running in this container of this node. May be null.
   std::function<bool(const std::string& container)> runsCommand;
+  // The settings for the whole cluster. A restore returns its warnings. Both may be null.
+  using Settings = std::map<std::string, std::string>;
+  std::function<Settings()> clusterSettings;
+  std::function<base::Task<std::vector<std::string>>(Settings saved, bool takesOver)>
+      restoreSettings;
   // When each directory was last found on another file system than its own, by ID.
   std::map<std::string, int64_t> unmountedAt;
   // Where the bind mounts of this node's containers lead, as far as that was examined.

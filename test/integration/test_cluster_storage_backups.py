@@ -220,6 +220,7 @@ def test_a_new_cluster_restores_everything(site, tmp_path, take_over):
     await_running(site.via, "web", 1)
     site.drover("notify", "add", "--url-file=-", "ops", input=b"http://127.0.0.1:9/hook")
     site.drover("alert", "rule", "set", "busy", "--metric=cpu", "--above=99")
+    site.drover("config", "set", "publish_allow=203.0.113.0/24", "acme_email=ops@example.com")
     unprotected = site.app({})
     app = site.app({"backup.target": "offsite"}, "--network=shop", "--env=COLOR=green")
     fill(app.path)
@@ -243,6 +244,9 @@ def test_a_new_cluster_restores_everything(site, tmp_path, take_over):
     assert files == "the secret's textthe config's text"
     assert "ops" in site.drover("notify", "ls") and "busy" in site.drover("alert", "rule", "ls")
     assert f"its volume {unprotected.name} was not restored" in warnings and unprotected.listed() == ""
+    settings = site.drover("config", "ls")
+    assert "203.0.113.0/24" in settings and ("ops@example.com" in settings) == take_over
+    assert ("acme_email=ops@example.com was not restored" in warnings) != take_over
     assert unprotected.name not in site.docker("volume", "ls")
 
     (listed,) = site.via.api.get("/drover/backup/targets").json()
