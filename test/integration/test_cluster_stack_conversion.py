@@ -6,7 +6,8 @@ from harness.engine import wait_until
 from harness.images import build
 from harness.services import await_running
 
-FILE = """services:
+FILE = """volumes: {data: }
+services:
   web:
     image: app
     init: true
@@ -14,6 +15,7 @@ FILE = """services:
     ports: ["${BIND:-0.0.0.0}:8101:80"]
     cap_add: [NET_ADMIN]
     labels: [io.drover.lb.web.host=shop.example, team=shop]
+    volumes: [data:/data]
     environment:
       TEXT: "{{ .Message }}"
 """
@@ -29,12 +31,16 @@ def test_a_project_that_a_stack_would_change_is_refused(start_node, tmp_path):
     node.docker("compose", "--project-directory", tmp_path, "-p", "shop", "up", "--detach")
     node.init()
 
-    def plan(**variables):
+    def plan(more="", **variables):
         route = "/drover/stacks/shop/deploy?dry-run=1&without-project=1&resolve-image=local"
-        return node.api.post(route, {"Files": {"compose.yaml": FILE}, "Variables": variables})
+        return node.api.post(route, {"Files": {"compose.yaml": FILE + more}, "Variables": variables})
 
     assert "no loopback port 8101" in plan().message
     assert plan(BIND="127.0.0.1").status == 200, plan(BIND="127.0.0.1").message
+
+    route = "    deploy: {labels: [io.drover.lb.old.host=old.example]}"
+    assert "Compose ignores io.drover.lb.old.host" in plan(route, BIND="127.0.0.1").message
+    assert "tasks on empty volumes" in plan("    deploy: {mode: global}", BIND="127.0.0.1").message
 
     run_on(node, node, "proxy", HostConfig={"NetworkMode": "shop_default", "Init": True})
     assert "container proxy uses it too" in plan(BIND="127.0.0.1").message
@@ -61,7 +67,7 @@ def test_a_project_that_a_stack_would_change_is_refused(start_node, tmp_path):
     assert plan(BIND="127.0.0.1").status == 200
     node.docker("tag", "newer", "app")
     assert "app is no longer the image" in plan(BIND="127.0.0.1").message
-    node.docker("compose", "--project-directory", tmp_path, "-p", "shop", "down")
+    node.docker("compose", "--project-directory", tmp_path, "-p", "shop", "down", "--volumes")
 
 
 def test_a_plan_warns_if_the_tag_of_an_unpinned_image_has_moved(start_node):
@@ -135,3 +141,15 @@ def test_a_converted_stack_keeps_its_image_when_the_tag_is_pulled(lab, start_nod
     deploy("resolve-image=local")
     assert image("shop_db") == f"{tag}@{old.split('@')[1]}"
     node.docker("stack", "rm", "shop")
+
+
+def test_a_project_with_a_locked_container_is_refused(start_node, tmp_path):
+    node = start_node(1)
+    node.init()
+    file = "services: {db: {image: busybox, init: true, command: sleep 1d, labels: [io.drover.lock=true]}}"
+    (tmp_path / "compose.yaml").write_text(file)
+    node.docker("compose", "--project-directory", tmp_path, "-p", "held", "up", "--detach")
+    response = node.api.post("/drover/stacks/held/deploy?dry-run=1&without-project=1&resolve-image=local",
+                             {"Files": {"compose.yaml": file}})
+    node.direct.docker("rm", "--force", "held-db-1")
+    assert "held-db-1" in response.message and "lock" in response.message

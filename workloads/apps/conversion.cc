@@ -7,6 +7,7 @@
 #include "base/url.h"
 #include "cluster/catalog/container_spec.h"
 #include "labels/decode.h"
+#include "labels/protection_labels.h"
 #include "workloads/apps/model/container_difference.h"
 #include "workloads/apps/model/json_edit.h"
 #include "workloads/apps/model/renamed_container.h"
@@ -29,7 +30,9 @@ std::vector<ProjectContainer> containersOfProject(const catalog::Context& c,
       const catalog::ContainerFacts& facts = entry->second;
       const std::string* key = catalog::findLabel(facts.labels, "com.docker.compose.service");
       const std::string* oneOff = catalog::findLabel(facts.labels, "com.docker.compose.oneoff");
-      if (!key || !isOfProject(facts, project) || (oneOff && *oneOff == "True")) continue;
+      if (!key || facts.names.empty() || !isOfProject(facts, project) ||
+          (oneOff && *oneOff == "True"))
+        continue;
       const cluster::Record* spec = c.records.find(node.id, catalog::specRecordOf(entry->first));
       if (!spec) throw base::ApiError(503, "the configuration of service " + *key + " is unknown");
       found.push_back(
@@ -120,6 +123,33 @@ void requireSameNetworks(const std::string& service, const ProjectContainer& con
   }
 }
 
+// A stack applies the parts of `deploy` that Compose ignores.
+void requireSameDeployKeys(const std::string& service, const ProjectContainer& container) {
+  const JsonEdit spec(service), running(container.spec);
+  const Labels own = textMembers(running["Labels"]);
+  const std::string start = "service " + container.service + ": Compose ignores ";
+  for (const auto& [key, value] : textMembers(spec["Labels"])) {
+    if (configuresRoute(key) && (!own.contains(key) || own.at(key) != value))
+      throw base::ApiError(409,
+                           (start + key)
+                               .append(" in deploy.labels, but a stack would serve that "
+                                       "route; remove it, and add it again after the conversion"));
+  }
+  if (!spec["Mode.Global"].IsNull() && !container.volumes.empty())
+    throw base::ApiError(409, start +
+                                  "the mode global, but a stack would start tasks on empty "
+                                  "volumes; remove deploy.mode");
+}
+
+// The other containers would be gone before the removal of this one fails.
+void requireRemovable(const ProjectContainer& container) {
+  const labels::Decoded decoded = labels::decode(container.spec);
+  const docker::Protection protection = labels::protectionOf(decoded.policy.labels);
+  if (protection != docker::Protection::none)
+    throw base::ApiError(
+        409, docker::whyProtected("remove", "container", container.names.front(), protection));
+}
+
 labels::Labels allLabelsOf(const std::string& service) {
   const JsonEdit spec(service);
   labels::Labels all;
@@ -193,6 +223,8 @@ base::Task<> refuseDifferentProject(const Site& site, std::string project,
                    .append(difference)
                    .append("; use the files that it was started from, with their .env. If the "
                            "files have changed, run \"docker compose up -d\" first"));
+    requireSameDeployKeys(service->second, each);
+    requireRemovable(each);
     requireSameNetworks(service->second, each);
     requireUnusedByOthers(c, project, each);
     for (const std::string& name : each.names) requireUnnamed(workloads, name, service->first);

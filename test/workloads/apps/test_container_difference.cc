@@ -34,6 +34,9 @@ Test(container_difference, a_missing_env_file_is_noticed) {
       {"Labels", R"({"traefik.x":"a","vendor":"x","com.docker.compose.version":"5"})", ""},
       {"Labels", "{}", "the further label traefik.x"},
       {"HostConfig.PortBindings", "{}", "the further published port 81"},
+      {"HostConfig", R"({"NetworkMode":"host","Binds":["/srv:/d"],"PortBindings":
+         {"80/tcp":[{"HostPort":"81"},{"HostPort":"82"}]}})",
+       ""},
       {"HostConfig.Binds", R"(["/other:/d"])", "no mount of /other at /d"},
       {"HostConfig.PortBindings", R"({"80/tcp":[{"HostIp":"127.0.0.1","HostPort":"81"}]})",
        "no loopback port 81"}};

@@ -61,7 +61,7 @@ std::string differentLabel(const Json& task, const JsonEdit& container, const Js
                defaults = textMembers(image["Config.Labels"]);
   for (const auto& [key, value] : wanted) {
     if (!running.contains(key)) {
-      if (hasPrefix(key, {"traefik.", "io.drover.lb."})) return "the further label " + key;
+      if (configuresRoute(key)) return "the further label " + key;
     } else if (isComparedLabel(key) && running.at(key) != value && !hasTemplateBraces(value)) {
       return "another value of the label " + key;
     }
@@ -113,6 +113,7 @@ std::string furtherPort(const JsonEdit& service, const docker::CreateRequest& co
 }
 
 std::string unpublishedPort(const JsonEdit& service, const docker::CreateRequest& container) {
+  if (container.networkMode() == "host") return {};  // the engine ignores its ports
   Labels given = textMembers(service["TaskTemplate.ContainerSpec.Labels"]);
   const JsonEdit host(given["io.drover.host-config"]);
   const std::vector<docker::PortBinding> bound =
@@ -163,6 +164,10 @@ std::string missingMount(const Json& task, const docker::CreateRequest& containe
 }
 
 }  // namespace
+
+bool configuresRoute(const std::string& key) {
+  return hasPrefix(key, {"traefik.", "io.drover.lb."});
+}
 
 std::string differenceFromContainer(const std::string& service, const std::string& container,
                                     const std::string& image,

@@ -7,6 +7,8 @@
 
 namespace apps {
 
+bool configuresRoute(const std::string& key);
+
 // Returns what the service would have instead, or an empty string. It names no value of a variable,
 // because that can be a password. `container` is its spec, `image` the inspection of its image, or
 // empty, and `volumes` includes its anonymous ones.
