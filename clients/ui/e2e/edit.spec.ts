@@ -225,7 +225,7 @@ test("a conversion asks about a stopped service, and notices a recreated contain
 }, testInfo) => {
   const directory = testInfo.outputPath("queue");
   await mkdir(directory, { recursive: true });
-  const service = "{ image: busybox, init: true, command: sleep 1d }";
+  const service = "{ image: busybox, init: true, command: sleep 1d, environment: ['MODE=${MODE:-a}'] }";
   await writeFile(`${directory}/compose.yaml`, `services:\n  worker: ${service}\n  db: ${service}\n`);
   const compose = (...args: string[]) => docker("compose", "--project-directory", directory, ...args);
   await compose("up", "--detach", "worker");
@@ -250,6 +250,7 @@ test("a conversion asks about a stopped service, and notices a recreated contain
     .toEqual(["queue_db", "queue_worker"]);
 
   await test.step("go back to Compose, and convert again", async () => {
+    drover("stack", "deploy", "queue", "--detach", "--resolve-image=never", "--set=MODE=b");
     await docker("stack", "rm", "queue");
     await expect.poll(() => docker("ps", "-aq", "--filter=name=queue")).toBe("");
     await expect.poll(() => docker("network", "ls", "-q", "--filter=name=queue")).toBe("");

@@ -5,7 +5,7 @@ import type { Container, Texts } from "../api/types";
 import { FileChanges } from "../components/PlanView";
 import { docker, option } from "../model/commands";
 import { adaptedSource, type StartMode } from "../model/conversion";
-import { editedSource, noFiles, withVariables } from "../model/deploy";
+import { editedSource, noFiles, variableChanges, withVariables } from "../model/deploy";
 import { sentence } from "../model/format";
 import { activeProfiles, idleServices } from "../model/project";
 import { projectLabel } from "../model/states";
@@ -17,6 +17,8 @@ interface Conversion {
   name: string;
   containers: Container[];
   formerRevision?: number;
+  /** Those of that revision, which a deployment would inherit. */
+  formerVariables?: Texts;
   files: Texts;
   variables: Texts;
   /** Gets the adapted files before the containers are removed, from which they were derived. */
@@ -48,7 +50,16 @@ async function requireSameContainers(
 
 /** Throws if the files cannot be those of the project. */
 export function convertProject(conversion: Conversion): Action {
-  const { name, containers, formerRevision = 0, files, variables, keep, onDone } = conversion;
+  const {
+    name,
+    containers,
+    formerRevision = 0,
+    formerVariables = {},
+    files,
+    variables,
+    keep,
+    onDone,
+  } = conversion;
   const { ComposeFiles } = adaptedSource(files, name, containers);
   const Profiles = activeProfiles({ Files: files, ComposeFiles }, containers);
   const idle = idleServices(files, containers);
@@ -68,7 +79,7 @@ export function convertProject(conversion: Conversion): Action {
       planQuery: { "without-project": 1 },
       body: {
         ...editedSource({ ...noFiles, ComposeFiles: source.ComposeFiles, Profiles }, source.Files),
-        Variables: variables,
+        Variables: variableChanges(formerVariables, variables),
         Message: "Converted from a Compose project",
       },
     };

@@ -2,7 +2,9 @@ import { useState, type ReactElement } from "react";
 import { currentAction } from "../../actions/action";
 import { convertProject } from "../../actions/convert";
 import { firstAdditions } from "../../actions/firstDeploy";
-import { useBackupTargets } from "../../api/queries";
+import { path as route } from "../../api/client";
+import type { StackFiles } from "../../api/drover";
+import { useBackupTargets, useRead } from "../../api/queries";
 import type { Texts } from "../../api/types";
 import { goTo, linkTo, useParameter } from "../../app/location";
 import { FormField } from "../../components/FormField";
@@ -48,6 +50,10 @@ export default function NewStack(): ReactElement {
     : { "compose.yaml": example };
   const [draft = { base: 0, files, variables: {} }, save] = useDraft(project && `/${project}`);
   const unused = unusedFiles({ Files: draft.files, ComposeFiles, ...draft.selection });
+  const formerRevision = existing?.formerRevision ?? existing?.record?.Revision ?? 0;
+  const formerVariables = useRead<StackFiles>("stack", route`/drover/stacks/${name}/files`, {
+    enabled: !!project && formerRevision > 0,
+  }).data?.Variables;
   const targets = useBackupTargets();
   const missing = neededVariables(draft.files).filter((each) => !(each in draft.variables));
   const onDone = () => {
@@ -80,9 +86,12 @@ export default function NewStack(): ReactElement {
         if (name !== project)
           throw new Error(`${name} is a Compose project. Convert it on its own page, under Configure.`);
         const keep = (files: Texts, selection: Draft["selection"]) => save({ ...draft, files, selection });
-        return currentAction.set(convertProject({ ...draft, ...existing, keep, onDone }));
+        return currentAction.set(convertProject({ ...draft, ...existing, formerVariables, keep, onDone }));
       }
-      if (existing) throw new Error(`The stack ${name} exists already. Edit it on its own page.`);
+      // A second conversion that was interrupted finds the record of the removed stack.
+      const isResumed = !!project && !!draft.selection && existing?.services.length === 0;
+      if (existing && !isResumed)
+        throw new Error(`The stack ${name} exists already. Edit it on its own page.`);
       if (source === "Git") return void git.review().catch(setError);
       // Only the containers tell where the data is, unless the files were adapted before their removal.
       if (project && !draft.selection)
@@ -95,7 +104,8 @@ export default function NewStack(): ReactElement {
       setUnplaced(misplaced);
       if (misplaced[0]) throw new Error(`Choose the path of ${misplaced[0].name} first.`);
       const additions = project ? undefined : firstAdditions(name, draft.files, targets);
-      currentAction.set(review(name, { ...noFiles, ...draft.selection }, draft, false, onDone, additions));
+      const saved = { ...noFiles, ...draft.selection, Variables: formerVariables ?? {} };
+      currentAction.set(review(name, saved, { ...draft, base: formerRevision }, false, onDone, additions));
     } catch (failure) {
       setError(failure);
     }
