@@ -35,6 +35,7 @@ def test_a_list_has_the_members_of_its_api_version(modern, version):
     listed = {each["Id"]: each for each in modern[0].api.get(path).json()}
     for node in modern:
         (expected,) = node.direct.get(path).json()
+        del expected["Labels"]["drover.requested"]  # drover hides its own mark
         assert listed[expected["Id"]] == expected | {name: listed[expected["Id"]][name] for name in ("Node", "ImageID")}
 
 
