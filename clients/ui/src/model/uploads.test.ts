@@ -43,6 +43,7 @@ test("a file that came before the Compose file may belong elsewhere", () => {
 });
 
 test("a URL is no path", () => {
+  expect(pathsOf("volumes: [./certs/localhost.pem:/c]", "localhost.pem")).toEqual(["certs/localhost.pem"]);
   for (const url of ["http://localhost:80/index.html", "localhost/index.html", "web:80/index.html"])
     expect(pathsOf(`test: wget ${url}`, "index.html")).toEqual(["index.html"]);
 });

@@ -44,7 +44,7 @@ function mentionedPaths(name: string, sets: Texts[]): string[] {
     .flatMap(([, text]) =>
       text
         .replace(/^\s*#.*/gm, "")
-        .replace(/(\w+:\/\/|\blocalhost\b|:\d+\/)\S*/g, "")
+        .replace(/(\w+:\/\/|(?<![\w./-])localhost[:/]|:\d+\/)\S*/g, "")
         .replace(/\$(PWD|\{PWD\})\//g, "./")
         .split(/[\s:"',[\]{}]+/),
     )
