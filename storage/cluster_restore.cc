@@ -92,8 +92,10 @@ class ClusterRestore {
     const bool hasUsers = !objects.empty();
     const AccessRestore outcome = co_await restoreAccess(site_.context, std::move(objects));
     if (outcome == AccessRestore::skipped) {
+      keepsOwnUsers_ = true;
       run_.job.warnings.emplace_back(
-          "users, environments and roles were not restored, because this cluster has its own");
+          "users, environments, roles and registries were not restored, because this cluster has "
+          "its own");
       co_return;
     }
     const std::string saved(base::text(run_.state, "environment"));
@@ -112,9 +114,52 @@ class ClusterRestore {
     if (!site_.restoreSettings) co_return;
     run_.job.progress = "Restoring the cluster's settings";
     Site::Settings saved = base::textMap(run_.state, "settings");
+    const Site::Settings present = site_.clusterSettings();
+    // Without the providers and their callback's address, nobody could sign in.
+    const auto passwords = saved.find("local_passwords");
+    if (passwords != saved.end() && passwords->second == "off" && (keepsOwnUsers_ || !takesOver_)) {
+      if (!present.contains(passwords->first))
+        run_.job.warnings.emplace_back(
+            "the setting local_passwords=off was not restored; set it when a provider's sign-in "
+            "works");
+      saved.erase(passwords);
+    }
+    if (isInUse()) co_return leaveOut(saved, present);
     std::vector<std::string> warnings =
         co_await site_.restoreSettings(std::move(saved), takesOver_);
     std::ranges::move(warnings, std::back_inserter(run_.job.warnings));
+    for (const auto& [name, value] : site_.clusterSettings()) {
+      if (!present.contains(name))
+        run_.job.warnings.push_back(("the restored setting " + name)
+                                        .append("=")
+                                        .append(value)
+                                        .append(" applies to the whole cluster"));
+    }
+  }
+
+  bool isInUse() const {
+    const auto publishes = [](const auto& each) { return !each.second->second.ports.empty(); };
+    return !site_.services.directory.services().empty() ||
+           std::ranges::any_of(site_.context.nodes.nodes(), [&](const cluster::Node& node) {
+             return std::ranges::any_of(site_.context.index.of(node.id), publishes);
+           });
+  }
+
+  // The settings would also change the workloads that this cluster already has.
+  void leaveOut(const Site::Settings& saved, const Site::Settings& present) {
+    for (const auto& [name, value] : saved) {
+      const bool isSet = present.contains(name);
+      const std::string setting = (name + "=").append(value);
+      if (name == "publish_allow" && !value.empty() && value != "all" && !isSet)
+        throw base::ApiError(409,
+                             "the backup has the setting " + setting +
+                                 ", which would also close the ports that this cluster publishes; "
+                                 "set it, or publish_allow=all, with \"docker drover config set\", "
+                                 "and run the command again");
+      if (!isSet || present.at(name) != value)
+        run_.job.warnings.push_back("the setting " + setting +
+                                    " was not restored, because this cluster has workloads");
+    }
   }
 
   // It stays read-only until the end, so that a half-restored cluster never replaces the backup.
@@ -199,6 +244,7 @@ class ClusterRestore {
 
   Site& site_;
   const bool takesOver_;
+  bool keepsOwnUsers_ = false;
   RestoreRun run_;
   RestoredVolumes volumes_;
   RestoredWorkloads workloads_;

@@ -220,7 +220,8 @@ def test_a_new_cluster_restores_everything(site, tmp_path, take_over):
     await_running(site.via, "web", 1)
     site.drover("notify", "add", "--url-file=-", "ops", input=b"http://127.0.0.1:9/hook")
     site.drover("alert", "rule", "set", "busy", "--metric=cpu", "--above=99")
-    site.drover("config", "set", "publish_allow=203.0.113.0/24", "acme_email=ops@example.com")
+    site.drover("config", "set", "publish_allow=203.0.113.0/24", "acme_email=ops@example.com", "local_passwords=off")
+    site.drover("config", "confirm")
     unprotected = site.app({})
     app = site.app({"backup.target": "offsite"}, "--network=shop", "--env=COLOR=green")
     fill(app.path)
@@ -246,7 +247,8 @@ def test_a_new_cluster_restores_everything(site, tmp_path, take_over):
     assert f"its volume {unprotected.name} was not restored" in warnings and unprotected.listed() == ""
     settings = site.drover("config", "ls")
     assert "203.0.113.0/24" in settings and ("ops@example.com" in settings) == take_over
-    assert ("acme_email=ops@example.com was not restored" in warnings) != take_over
+    for each in ("acme_email=ops@example.com", "local_passwords=off"):
+        assert (f"{each} was not restored" in warnings) != take_over
     assert unprotected.name not in site.docker("volume", "ls")
 
     (listed,) = site.via.api.get("/drover/backup/targets").json()
@@ -258,6 +260,8 @@ def test_a_new_cluster_restores_everything(site, tmp_path, take_over):
     else:
         assert app.refuses("snapshot", "--backup")
         assert target.contents() == stored
+        site.drover("config", "unset", "publish_allow")
+        assert "would also close the ports" in target.restore_cluster(site, key, status=1)[1]
 
 
 def test_a_new_cluster_restores_users_before_the_workloads_of_their_environment(site, tmp_path):
