@@ -28,3 +28,17 @@ test("another service's path has to get a name or HTTPS first", () => {
   expect(change("a.test,www.a.test", null)).toThrow("but not http://www.a.test/api");
   expect(change("www.a.test", null, ["http://www.a.test/api"])).not.toThrow();
 });
+
+test("no order of changes lets the site serve another service's path", () => {
+  const route = (host: string, tls: string) => ({ "io.drover.lb.a.host": host, "io.drover.lb.a.tls": tls });
+  const secure = ["https://a.test", "https://a.test/api"];
+  expect(() => requirePathsServed(route("a.test", "true"), "a", route("a.test", ""), secure)).toThrow(
+    "but not http://a.test/api",
+  );
+
+  const api = { ...route("a.test", ""), "io.drover.lb.a.path": "/api" };
+  const change = (host: string, tls: string) => () => requirePathsServed(api, "a", route(host, tls), urls);
+  expect(change("c.test", "")).toThrow("would get the requests for http://a.test/api");
+  expect(change("a.test", "true")).toThrow("would get the requests for http://a.test/api");
+  expect(change("a.test,c.test", "redirect")).not.toThrow();
+});

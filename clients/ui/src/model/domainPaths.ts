@@ -5,9 +5,9 @@ import { items } from "./input";
 import { hostRoutes } from "./routeLabels";
 import type { Changes } from "./settings";
 
-function split(url: string): { isHttps: boolean; host: string; path: string } {
+function split(url: string): { origin: string; host: string; path: string } {
   const [, scheme, host = "", path = ""] = /^(https?):\/\/([^:/]+)[^/]*(.*)/.exec(url) ?? [];
-  return { isHttps: scheme === "https", host, path: path.replace(/\/$/, "") };
+  return { origin: `${scheme}://${host}`, host, path: path.replace(/\/$/, "") };
 }
 
 function pathsOf(labels: Texts, route: string): string[] {
@@ -29,22 +29,48 @@ export function usesHttps(tls = ""): boolean {
   return !/^(|false|no|off|0)$/i.test(tls);
 }
 
-/** Throws if `route` would get the requests for one of those paths, under a new name or with HTTPS. */
-export function requirePathsServed(labels: Texts, route: string, changes: Changes, urls: string[]): void {
-  const key = (part: string) => `io.drover.lb.${route}.${part}`;
-  const before = items(labels[key("host")]?.toLowerCase());
-  const isHttps = usesHttps(changes[key("tls")] ?? "");
-  const isNew = (host: string) => !before.includes(host) || (isHttps && !usesHttps(labels[key("tls")]));
+/** Returns the origins for which a route takes requests. With `redirects`, also those that it only redirects. */
+function originsOf(
+  hosts: string | null | undefined,
+  tls: string | null | undefined,
+  redirects: boolean,
+): string[] {
+  const schemes = !usesHttps(tls ?? "")
+    ? ["http"]
+    : redirects && tls === "redirect"
+      ? ["http", "https"]
+      : ["https"];
   // The URLs leave out names with a wildcard.
-  const hosts = items(changes[key("host")]?.toLowerCase()).filter(
-    (each) => isNew(each) && !each.includes("*"),
-  );
+  const names = items(hosts?.toLowerCase()).filter((each) => !each.includes("*"));
+  return schemes.flatMap((scheme) => names.map((name) => `${scheme}://${name}`));
+}
+
+/** Throws if the change would pass the requests for a path between `route` and a route of another workload. */
+export function requirePathsServed(labels: Texts, route: string, changes: Changes, urls: string[]): void {
+  const [host, tls] = [`io.drover.lb.${route}.host`, `io.drover.lb.${route}.tls`];
+  const difference = (from: Changes, to: Changes, redirects: boolean) =>
+    originsOf(from[host], from[tls], redirects).filter(
+      (each) => !originsOf(to[host], to[tls], redirects).includes(each),
+    );
+  const served = urls.map(split);
+  const otherwise = "or change the labels of both routes together; a stack has them under Files.";
   for (const path of otherPaths(labels, route, urls)) {
-    const serving = urls.map(split).filter((each) => each.path === path && (each.isHttps || !isHttps));
-    const host = hosts.find((name) => !serving.some((each) => each.host === name));
-    if (host)
+    const gained = difference(changes, labels, false).find(
+      (origin) => !served.some((each) => each.origin === origin && each.path === path),
+    );
+    if (gained)
       throw new Error(
-        `Another route serves ${path} on this domain, but not ${isHttps ? "https" : "http"}://${host}${path}. Add that name or HTTPS to the other route first.`,
+        `Another route serves ${path} on this domain, but not ${gained}${path}. Add that to the other route first, ${otherwise}`,
+      );
+  }
+  if (!changes[host]) return;
+  for (const path of pathsOf(labels, route)) {
+    const lost = difference(labels, changes, true).find((origin) =>
+      served.some((each) => each.origin === origin && each.path !== path && path.startsWith(each.path)),
+    );
+    if (lost)
+      throw new Error(
+        `Another route would get the requests for ${lost}${path}. Keep that here until the other route has changed, ${otherwise}`,
       );
   }
 }
