@@ -10,7 +10,7 @@ import { otherPaths, requirePathsServed, usesHttps } from "../model/domainPaths"
 import { editedEnv, formatEnv } from "../model/env";
 import { hostsOf, items, lines, routePrefix, withoutScheme } from "../model/input";
 import { parseCpus, parseMemory } from "../model/limits";
-import { isCoveredVolume, isHostDirectory, mountLines, writableMounts } from "../model/mounts";
+import { isAnonymous, isCoveredVolume, isHostDirectory, mountLines, writableMounts } from "../model/mounts";
 import { hostRoutes, routeAddress, withSiblingRoutes } from "../model/routeLabels";
 import { applied, listed, type Changes, type Part } from "../model/settings";
 import type { Field } from "./action";
@@ -169,6 +169,9 @@ function requireEffectiveBackup(labels: Texts, mounts: Texts): void {
 export function backupForm(labels: Texts, targets: string[] | undefined, mounts?: Texts): Form {
   const current = labels["io.drover.backup.target"];
   const directories = writableMounts(mounts ?? {}).filter(isHostDirectory);
+  const anonymous = writableMounts(mounts ?? {}).filter((each) =>
+    isAnonymous({ Type: "volume", Name: each.source }),
+  );
   const form = labelForm(labels, {
     "io.drover.backup.target": {
       label: "Backup target",
@@ -204,10 +207,18 @@ export function backupForm(labels: Texts, targets: string[] | undefined, mounts?
     description:
       "They cover writable named volumes, except where a volume's own policy overrides them. Schedules are intervals such as 6h, or cron expressions.",
     preview: (values) =>
-      directories.length > 0 &&
-      values["io.drover.backup.target"] &&
-      !values["io.drover.snapshot.paths"]?.trim() && (
-        <Warning>The backups leave out {directories.map((each) => each.target).join(", ")}.</Warning>
+      values["io.drover.backup.target"] && (
+        <>
+          {directories.length > 0 && !values["io.drover.snapshot.paths"]?.trim() && (
+            <Warning>The backups leave out {directories.map((each) => each.target).join(", ")}.</Warning>
+          )}
+          {anonymous.length > 0 && (
+            <Warning>
+              The backups leave out {anonymous.map((each) => each.target).join(", ")}. An anonymous volume
+              gets its backups on its own page, under Volumes.
+            </Warning>
+          )}
+        </>
       ),
     changes(values) {
       if (mounts) requireEffectiveBackup(applied(labels, form.changes(values)), mounts);

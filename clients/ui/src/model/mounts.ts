@@ -92,6 +92,18 @@ export function isAnonymous({ Type, Name = "" }: { Type: string; Name?: string }
   return Type === "volume" && /^[0-9a-f]{64}$/.test(Name);
 }
 
+/** A stack's file can give an anonymous volume a key. Returns its mounts with the name that the service has for it. */
+export function withAnonymousNames(written: object, deployed: object = {}): Record<string, string> {
+  const anonymous = writableMounts(deployed).filter(({ source }) =>
+    isAnonymous({ Type: "volume", Name: source }),
+  );
+  const lines = Object.keys(written).map((line) => {
+    const same = anonymous.find(({ target }) => target === splitMount(line).target);
+    return [same ? joinMount(same) : line, "on"] as const;
+  });
+  return Object.fromEntries(lines);
+}
+
 /** A variable usually holds such a path. */
 export function isHostDirectory({ source }: MountLine): boolean {
   return /^[/~$]/.test(source) && !/\.sock$|^\/etc\/(localtime|timezone)$/.test(source);

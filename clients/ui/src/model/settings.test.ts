@@ -5,7 +5,7 @@ import { adaptedSource, type StartMode } from "./conversion";
 import { editedEnv, envItems } from "./env";
 import { formatMemory, parseCpus, parseMemory } from "./limits";
 import { matchingLines } from "./logs";
-import { mountLines } from "./mounts";
+import { mountLines, withAnonymousNames } from "./mounts";
 import { activeProfiles, idleServices } from "./project";
 import { anyRoute, withSiblingRoutes } from "./routeLabels";
 import type { Changes, Part } from "./settings";
@@ -368,4 +368,11 @@ test("a form does not open a path to more clients", () => {
   expect(rename("traefik.http.routers.admin.rule", "PathPrefix(`/a`)")).toThrow("may share this domain");
   expect(rename("io.drover.lb.admin.path", "/a")).toThrow("may share this domain");
   expect(rename("traefik.http.routers.other.rule", "Host(`b.test`)")).not.toThrow();
+});
+
+test("the key of a converted anonymous volume does not make it a named one", () => {
+  const anonymous = `${"a".repeat(64)}:/pg`;
+  const deployed = { [anonymous]: "on", "shop_data:/data": "on" };
+  const mounts = withAnonymousNames({ "db-pg:/pg": "on", "data:/data": "on" }, deployed);
+  expect(Object.keys(mounts)).toEqual([anonymous, "data:/data"]);
 });

@@ -22,7 +22,7 @@ import { Body, Section } from "../components/Page";
 import { Failure, Loaded } from "../components/states";
 import { None } from "../components/values";
 import { readBasics } from "../model/containerSettings";
-import { isAnonymous } from "../model/mounts";
+import { isAnonymous, withAnonymousNames } from "../model/mounts";
 import { anyRoute, hostRoutes, routeAddress } from "../model/routeLabels";
 import { readSpec } from "../model/serviceSettings";
 import type { Settings } from "../model/settings";
@@ -66,7 +66,7 @@ function Forms({ name, workload, choices, first, deployed }: FormsProps): ReactE
       forms.backupForm(
         labels,
         targets?.map((each) => each.Name),
-        mounts,
+        withAnonymousNames(mounts, deployed?.mounts),
       ),
       summary("backup.target", "backup.schedule", "snapshot.schedule"),
     ),
