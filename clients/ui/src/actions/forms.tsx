@@ -113,9 +113,8 @@ export function domainForm(service: string, labels: Texts, { known, other, urls 
             [`${prefix}tls`]: (https === choice ? tls : httpsChoices[https]) || null,
             [`${prefix}allow`]: items(allow).join(",") || null,
           };
-      if (!known) return own;
-      const all = withSiblingRoutes(labels, known, own);
-      requirePathsServed(labels, known, own, urls);
+      const all = known ? withSiblingRoutes(labels, known, own) : own;
+      requirePathsServed(labels, prefix.split(".")[3] ?? "", own, urls);
       return all;
     },
   };

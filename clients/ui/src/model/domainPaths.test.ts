@@ -31,6 +31,9 @@ test("another service's path has to get a name or HTTPS first", () => {
 
 test("no order of changes lets the site serve another service's path", () => {
   const route = (host: string, tls: string) => ({ "io.drover.lb.a.host": host, "io.drover.lb.a.tls": tls });
+  expect(() => requirePathsServed({}, "a", route("a.test", "redirect"), urls)).toThrow(
+    "but not https://a.test/",
+  );
   const secure = ["https://a.test", "https://a.test/api"];
   expect(() => requirePathsServed(route("a.test", "true"), "a", route("a.test", ""), secure)).toThrow(
     "but not http://a.test/api",

@@ -54,7 +54,8 @@ export function requirePathsServed(labels: Texts, route: string, changes: Change
     );
   const served = urls.map(split);
   const otherwise = "or change the labels of both routes together; a stack has them under Files.";
-  for (const path of otherPaths(labels, route, urls)) {
+  // A first route has no domain yet.
+  for (const path of otherPaths({ [host]: changes[host] ?? "", ...labels }, route, urls)) {
     const gained = difference(changes, labels, false).find(
       (origin) => !served.some((each) => each.origin === origin && each.path === path),
     );

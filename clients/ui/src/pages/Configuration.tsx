@@ -59,7 +59,7 @@ function Forms({ name, workload, choices, first, deployed }: FormsProps): ReactE
       ? routes.map((route) =>
           row(forms.domainForm(name, labels, { known: route, urls }), routeAddress(labels, route)),
         )
-      : [row(forms.domainForm(name, labels, { other: otherRoute }), otherRoute)]),
+      : [row(forms.domainForm(name, labels, { other: otherRoute, urls }), otherRoute)]),
     row(forms.variablesForm(environment), joined(Object.keys(environment))),
     row(forms.mountsForm(mounts), joined(Object.keys(mounts))),
     row(
