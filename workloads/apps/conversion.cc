@@ -129,7 +129,8 @@ void requireSameDeployKeys(const std::string& service, const ProjectContainer& c
   const Labels own = textMembers(running["Labels"]);
   const std::string start = "service " + container.service + ": Compose ignores ";
   for (const auto& [key, value] : textMembers(spec["Labels"])) {
-    if (configuresRoute(key) && (!own.contains(key) || own.at(key) != value))
+    if (configuresRoute(key) && key != "traefik.enable" &&
+        (!own.contains(key) || own.at(key) != value))
       throw base::ApiError(409,
                            (start + key)
                                .append(" in deploy.labels, but a stack would serve that "
