@@ -248,7 +248,7 @@ api::TextMap ClusterSettings::confirmed() const {
 base::Task<> ClusterSettings::add(api::TextMap values) {
   const SharedSettings current = stored();
   requireNonePending(current);
-  const api::TextMap before = current.at(base::unixTime());
+  const api::TextMap& before = current.at(base::unixTime());
   const SharedSettings next{
       withChanges(before, api::MapChanges(values.begin(), values.end())), {}, 0};
   co_await checkOnAllNodes(before, next.values, false);
@@ -279,7 +279,7 @@ base::Task<api::ClusterSettings> ClusterSettings::change(const catalog::ApiReque
   const int64_t confirmWithin = confirmationSeconds(body.confirmWithin);
   const SharedSettings current = stored();
   requireNonePending(current);
-  const api::TextMap before = current.at(base::unixTime());
+  const api::TextMap& before = current.at(base::unixTime());
   const api::TextMap after = withChanges(before, body.changes);
   request.extras.audited["Settings"] = changesText(before, after);
   // No request reverts the change, so this entry records that it can happen.
