@@ -21,6 +21,9 @@ import "./styles/views.css";
 const Invitation = lazy(() => import("./pages/signin/Invitation"));
 const Login = lazy(() => import("./pages/signin/Login"));
 
+// Milliseconds. If the list arrives within them, the page is rendered once, and not first with placeholders.
+const listWait = 100;
+
 function render(page: ReactNode): void {
   createRoot(document.getElementById("root") as HTMLElement).render(
     <QueryClientProvider client={queryClient}>
@@ -47,7 +50,8 @@ async function start(): Promise<void> {
   isSignedOut.subscribe(() =>
     queryClient.removeQueries({ predicate: (each) => each.queryKey[0] !== "login" }),
   );
-  if (may("view") && hasNodes()) prefetchContainers();
+  if (may("view") && hasNodes())
+    await Promise.race([prefetchContainers(), new Promise((resolve) => setTimeout(resolve, listWait))]);
   render(<App />);
 }
 

@@ -87,8 +87,8 @@ export function useContainers(withSystem = false): UseQueryResult<api.Container[
 }
 
 /** Most pages need the list, so it is requested before the first render. */
-export function prefetchContainers(): void {
-  void queryClient.prefetchQuery(containersQuery(false));
+export function prefetchContainers(): Promise<void> {
+  return queryClient.prefetchQuery(containersQuery(false));
 }
 
 function ofThisEnvironment(nodes: api.ClusterNode[]): api.ClusterNode[] {
