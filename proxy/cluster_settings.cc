@@ -255,9 +255,9 @@ base::Task<> ClusterSettings::add(api::TextMap values) {
   co_await replace(current, next);
 }
 
-base::Task<api::Texts> ClusterSettings::restore(api::TextMap saved, bool takesOver) {
+base::Task<api::Texts> ClusterSettings::restore(storage::SettingsRestore request) {
   api::Texts warnings;
-  const std::vector<RestoredSettings> groups = settingsToRestore(saved, confirmed(), takesOver);
+  const std::vector<RestoredSettings> groups = settingsToRestore(request, confirmed());
   for (const RestoredSettings& each : groups) {
     std::string why = each.whyLeftOut;
     try {
@@ -266,10 +266,10 @@ base::Task<api::Texts> ClusterSettings::restore(api::TextMap saved, bool takesOv
       if (error.status() != 400) throw;
       why = error.what();
     }
-    if (!why.empty())
-      warnings.push_back(("the setting " + changesText({}, each.values))
-                             .append(" was not restored: ")
-                             .append(why));
+    warnings.push_back(("the setting " + changesText({}, each.values))
+                           .append(why.empty() ? " was restored, and applies to the whole cluster"
+                                               : " was not restored: ")
+                           .append(why));
   }
   co_return warnings;
 }

@@ -34,9 +34,9 @@ class ClusterSettings {
   api::Texts overridden() const;
   // Returns the values without a change that is still pending.
   api::TextMap confirmed() const;
-  // Stores those of a backup's values that this cluster has not set, and returns a warning for each
-  // one that it leaves out. Throws base::ApiError if the nodes cannot check or store them.
-  base::Task<api::Texts> restore(api::TextMap saved, bool takesOver);
+  // Stores the values of a backup that settingsToRestore() selects, and returns a warning for each
+  // that it stores or leaves out. Throws base::ApiError if the nodes cannot check or store them.
+  base::Task<api::Texts> restore(storage::SettingsRestore request);
 
  private:
   SharedSettings stored() const;

@@ -3,9 +3,40 @@
 #include <algorithm>
 #include <set>
 
+#include "base/api_error.h"
 #include "base/json.h"
 
 namespace proxy {
+namespace {
+
+// A provider's sign-in needs its restored credentials, and the address of its callback.
+bool restoresProviders(const storage::SettingsRestore& restore, const api::TextMap& present) {
+  const auto saved = restore.saved.find("web_url"), own = present.find("web_url");
+  return restore.takesOver && !restore.keepsOwnUsers &&
+         (own == present.end() || (saved != restore.saved.end() && *saved == *own));
+}
+
+// Returns why a restore leaves out a setting that this cluster has not set, or an empty string.
+std::string whyNotRestored(const std::string& name, const std::string& value,
+                           const storage::SettingsRestore& restore, const api::TextMap& present) {
+  if (restore.hasWorkloads) {
+    // Without it, the restored ports would be open to everyone.
+    if (name == "publish_allow" && !value.empty() && value != "all")
+      throw base::ApiError(409, "the backup has the setting publish_allow=" + value +
+                                    ", which would also close the ports that this cluster "
+                                    "publishes; set it, or publish_allow=all, with \"docker "
+                                    "drover config set\", and run the command again");
+    return "it would also apply to the workloads that this cluster has";
+  }
+  if (name == "local_passwords" && value == "off" && !restoresProviders(restore, present))
+    return "set it when a provider's sign-in works";
+  if (name == "balance_nodes") return "it selects nodes of the old cluster";
+  if (!restore.takesOver && (name == "web_url" || name.starts_with("acme_")))
+    return "it needs --take-over, because the domains lead to the old cluster";
+  return {};
+}
+
+}  // namespace
 
 bool isSharedSetting(std::string_view name) {
   constexpr auto shared = std::to_array<std::string_view>(
@@ -33,25 +64,20 @@ api::Texts changedSettings(const api::TextMap& before, const api::TextMap& after
   return {names.begin(), names.end()};
 }
 
-std::vector<RestoredSettings> settingsToRestore(const api::TextMap& saved,
-                                                const api::TextMap& present, bool takesOver) {
+std::vector<RestoredSettings> settingsToRestore(const storage::SettingsRestore& restore,
+                                                const api::TextMap& present) {
   std::vector<RestoredSettings> groups;
   RestoredSettings acme;
-  const char* const whyInDrill =
-      takesOver ? "" : "it needs --take-over, because the domains lead to the old cluster";
-  for (const auto& [name, value] : saved) {
+  for (const auto& [name, value] : restore.saved) {
     if (present.contains(name)) {
       if (present.at(name) != value)
         groups.push_back({{{name, value}}, "this cluster has its own value"});
-    } else if (name.starts_with("acme_")) {
-      acme.values[name] = value;
-    } else if (name == "balance_nodes") {
-      groups.push_back({{{name, value}}, "it selects nodes of the old cluster"});
-    } else {
-      groups.push_back({{{name, value}}, name == "web_url" ? whyInDrill : ""});
+      continue;
     }
+    RestoredSettings& group = name.starts_with("acme_") ? acme : groups.emplace_back();
+    group.values[name] = value;
+    group.whyLeftOut = whyNotRestored(name, value, restore, present);
   }
-  acme.whyLeftOut = whyInDrill;
   if (!acme.values.empty()) groups.push_back(std::move(acme));
   return groups;
 }

@@ -4,6 +4,7 @@
 
 #include "clients/api/settings.h"
 #include "cluster/catalog/object_kind.h"
+#include "storage/model/settings_restore.h"
 
 namespace proxy {
 
@@ -40,8 +41,8 @@ struct RestoredSettings {
   std::string whyLeftOut = {};
 };
 // Returns the saved values that differ from the present ones, in groups that are valid only
-// together.
-std::vector<RestoredSettings> settingsToRestore(const api::TextMap& saved,
-                                                const api::TextMap& present, bool takesOver);
+// together. Throws base::ApiError if the restore can neither apply nor leave out a value.
+std::vector<RestoredSettings> settingsToRestore(const storage::SettingsRestore& restore,
+                                                const api::TextMap& present);
 
 }  // namespace proxy

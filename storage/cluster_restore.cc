@@ -109,32 +109,14 @@ class ClusterRestore {
                                saved + " NODE\", and run this command again on one of them");
   }
 
-  // They come before the workloads, because publish_allow protects the ports of those.
+  // They come before the workloads, because publish_allow protects their ports.
   base::Task<> restoreSettings() {
     if (!site_.restoreSettings) co_return;
     run_.job.progress = "Restoring the cluster's settings";
-    Site::Settings saved = base::textMap(run_.state, "settings");
-    const Site::Settings present = site_.clusterSettings();
-    // Without the providers and their callback's address, nobody could sign in.
-    const auto passwords = saved.find("local_passwords");
-    if (passwords != saved.end() && passwords->second == "off" && (keepsOwnUsers_ || !takesOver_)) {
-      if (!present.contains(passwords->first))
-        run_.job.warnings.emplace_back(
-            "the setting local_passwords=off was not restored; set it when a provider's sign-in "
-            "works");
-      saved.erase(passwords);
-    }
-    if (isInUse()) co_return leaveOut(saved, present);
-    std::vector<std::string> warnings =
-        co_await site_.restoreSettings(std::move(saved), takesOver_);
+    SettingsRestore settings{base::textMap(run_.state, "settings"), takesOver_, keepsOwnUsers_,
+                             isInUse()};
+    std::vector<std::string> warnings = co_await site_.restoreSettings(std::move(settings));
     std::ranges::move(warnings, std::back_inserter(run_.job.warnings));
-    for (const auto& [name, value] : site_.clusterSettings()) {
-      if (!present.contains(name))
-        run_.job.warnings.push_back(("the restored setting " + name)
-                                        .append("=")
-                                        .append(value)
-                                        .append(" applies to the whole cluster"));
-    }
   }
 
   bool isInUse() const {
@@ -143,23 +125,6 @@ class ClusterRestore {
            std::ranges::any_of(site_.context.nodes.nodes(), [&](const cluster::Node& node) {
              return std::ranges::any_of(site_.context.index.of(node.id), publishes);
            });
-  }
-
-  // The settings would also change the workloads that this cluster already has.
-  void leaveOut(const Site::Settings& saved, const Site::Settings& present) {
-    for (const auto& [name, value] : saved) {
-      const bool isSet = present.contains(name);
-      const std::string setting = (name + "=").append(value);
-      if (name == "publish_allow" && !value.empty() && value != "all" && !isSet)
-        throw base::ApiError(409,
-                             "the backup has the setting " + setting +
-                                 ", which would also close the ports that this cluster publishes; "
-                                 "set it, or publish_allow=all, with \"docker drover config set\", "
-                                 "and run the command again");
-      if (!isSet || present.at(name) != value)
-        run_.job.warnings.push_back("the setting " + setting +
-                                    " was not restored, because this cluster has workloads");
-    }
   }
 
   // It stays read-only until the end, so that a half-restored cluster never replaces the backup.

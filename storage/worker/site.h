@@ -5,6 +5,7 @@
 #include <string>
 
 #include "base/keyed_lock.h"
+#include "storage/model/settings_restore.h"
 #include "storage/worker/jobs.h"
 #include "storage/worker/meetings.h"
 #include "storage/worker/pauses.h"
@@ -91,10 +92,8 @@ struct Site {
   // Whether a scheduled command is running in this container of this node. May be null.
   std::function<bool(const std::string& container)> runsCommand;
   // The settings for the whole cluster. A restore returns its warnings. Both may be null.
-  using Settings = std::map<std::string, std::string>;
-  std::function<Settings()> clusterSettings;
-  std::function<base::Task<std::vector<std::string>>(Settings saved, bool takesOver)>
-      restoreSettings;
+  std::function<std::map<std::string, std::string>()> clusterSettings;
+  std::function<base::Task<std::vector<std::string>>(SettingsRestore)> restoreSettings;
   // When each directory was last found on another file system than its own, by ID.
   std::map<std::string, int64_t> unmountedAt;
   // Where the bind mounts of this node's containers lead, as far as that was examined.
