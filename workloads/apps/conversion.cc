@@ -146,9 +146,13 @@ void requireSameDeployKeys(const std::string& service, const ProjectContainer& c
 void requireRemovable(const ProjectContainer& container) {
   const labels::Decoded decoded = labels::decode(container.spec);
   const docker::Protection protection = labels::protectionOf(decoded.policy.labels);
-  if (protection != docker::Protection::none)
-    throw base::ApiError(
-        409, docker::whyProtected("remove", "container", container.names.front(), protection));
+  if (protection == docker::Protection::none) return;
+  const std::string label =
+      protection == docker::Protection::locked ? docker::lockLabel : docker::systemLabel;
+  throw base::ApiError(409,
+                       "container " + container.names.front() + " has the label " + label +
+                           ", which prevents its removal; remove the label from the file, "
+                           "and first run \"docker drover system -- compose up -d\" in a terminal");
 }
 
 labels::Labels allLabelsOf(const std::string& service) {

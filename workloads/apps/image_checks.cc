@@ -166,7 +166,8 @@ base::Task<> Checks::resolveImages(const Stack& stack, const DeployRequest& requ
         mode == ResolveImages::local ? localName(site_.context, image) : image;
     if (asked.empty()) continue;
     if (mode == ResolveImages::local && asked == image && reference->digest.empty())
-      plan.warnings.push_back("no node has image " + image + ", so its registry's newest is used");
+      plan.warnings.push_back("no node has image " + image +
+                              ", so the stack uses the registry's newest image with that tag");
     base::HttpCall call = distributionCall(asked, stack.authFor(image));
     call.headers = docker::withStoredAuth(site_.context.restrictions.registryAuth, image,
                                           std::move(call.headers));

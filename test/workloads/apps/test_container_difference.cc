@@ -32,8 +32,8 @@ Test(container_difference, a_missing_env_file_is_noticed) {
        "no label io.drover.lb.a.allow"},
       {"Labels", R"({"traefik.x":"a","caddy.basicauth":"x"})", "no label caddy.basicauth"},
       {"Labels", R"({"traefik.x":"a","vendor":"x","com.docker.compose.version":"5"})", ""},
-      {"Labels", "{}", "the further label traefik.x"},
-      {"HostConfig.PortBindings", "{}", "the further published port 81"},
+      {"Labels", "{}", "the additional label traefik.x"},
+      {"HostConfig.PortBindings", "{}", "the additional published port 81"},
       {"HostConfig", R"({"NetworkMode":"host","Binds":["/srv:/d"],"PortBindings":
          {"80/tcp":[{"HostPort":"81"},{"HostPort":"82"}]}})",
        ""},

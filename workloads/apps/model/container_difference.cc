@@ -61,7 +61,7 @@ std::string differentLabel(const Json& task, const JsonEdit& container, const Js
                defaults = textMembers(image["Config.Labels"]);
   for (const auto& [key, value] : wanted) {
     if (!running.contains(key)) {
-      if (configuresRoute(key)) return "the further label " + key;
+      if (configuresRoute(key)) return "the additional label " + key;
     } else if (isComparedLabel(key) && running.at(key) != value && !hasTemplateBraces(value)) {
       return "another value of the label " + key;
     }
@@ -96,7 +96,7 @@ std::string differentProcess(const Json& task, const JsonEdit& container, const 
   return {};
 }
 
-std::string furtherPort(const JsonEdit& service, const docker::CreateRequest& container) {
+std::string additionalPort(const JsonEdit& service, const docker::CreateRequest& container) {
   const std::vector<docker::PortBinding> bound = container.portBindings();
   for (const Json& port : base::elements(service["EndpointSpec.Ports"])) {
     const std::string target = std::to_string(base::number(port, "TargetPort")),
@@ -107,7 +107,7 @@ std::string furtherPort(const JsonEdit& service, const docker::CreateRequest& co
               each.hostPort.find('-') != std::string::npos);
     };
     if (std::ranges::none_of(bound, isSame))
-      return "the further published port " + (published == "0" ? target : published);
+      return "the additional published port " + (published == "0" ? target : published);
   }
   return {};
 }
@@ -183,7 +183,7 @@ std::string differenceFromContainer(const std::string& service, const std::strin
   for (const std::string& each :
        {differentProcess(task, running, defaults), differentVariable(task, running, defaults),
         differentLabel(task, running, defaults), unpublishedPort(spec, request),
-        furtherPort(spec, request), missingMount(task, request, volumes)}) {
+        additionalPort(spec, request), missingMount(task, request, volumes)}) {
     if (!each.empty()) return each;
   }
   return {};
