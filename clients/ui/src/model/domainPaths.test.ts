@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { otherPaths, requirePathsServed } from "./domainPaths";
+import { declaredUrls, otherPaths, requirePathsServed } from "./domainPaths";
 
 const labels = {
   "io.drover.lb.web.host": "a.test",
@@ -44,4 +44,27 @@ test("no order of changes lets the site serve another service's path", () => {
   expect(change("c.test", "")).toThrow("would get the requests for http://a.test/api");
   expect(change("a.test", "true")).toThrow("would get the requests for http://a.test/api");
   expect(change("a.test,c.test", "redirect")).not.toThrow();
+});
+
+test("the paths of an added name count too", () => {
+  const add = (host: string, tls: string, served: string[]) => () =>
+    requirePathsServed(
+      { ...labels, "io.drover.lb.web.tls": tls },
+      "web",
+      { "io.drover.lb.web.host": `a.test,${host}`, "io.drover.lb.web.tls": tls },
+      served,
+    );
+  expect(add("b.test", "true", ["http://b.test/other"])).toThrow("but not https://b.test/other");
+  expect(add("b.test", "", ["http://b.test/other"])).not.toThrow();
+  // This workload has that path only under its old name.
+  expect(add("b.test", "true", ["http://b.test/admin"])).toThrow("but not https://b.test/admin");
+  expect(add("*.a.test", "", urls)).toThrow("but not http://*.a.test/api");
+  expect(add("*.a.test", "", [...urls, "http://*.a.test/api"])).not.toThrow();
+});
+
+test("the labels of a service without tasks give its URLs", () => {
+  expect(declaredUrls({ ...labels, "io.drover.lb.admin.tls": "redirect" })).toEqual([
+    "http://a.test",
+    "https://a.test/admin",
+  ]);
 });

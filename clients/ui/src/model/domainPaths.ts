@@ -14,14 +14,38 @@ function pathsOf(labels: Texts, route: string): string[] {
   return items(labels[`io.drover.lb.${route}.path`]).map((each) => each.replace(/\/$/, ""));
 }
 
-/** Returns the paths that `route` leaves to such routes. `urls` has those of all routes in the cluster. */
-export function otherPaths(labels: Texts, route: string, urls: string[]): string[] {
-  const hosts = items(labels[`io.drover.lb.${route}.host`]?.toLowerCase());
-  const own = hostRoutes(labels).flatMap((each) => pathsOf(labels, each));
+function namesOf(labels: Changes, route: string): string[] {
+  return items(labels[`io.drover.lb.${route}.host`]?.toLowerCase());
+}
+
+/** Returns the URLs that a workload's labels ask for. The load balancer lists none while a service has no tasks. */
+export function declaredUrls(labels: Texts): string[] {
+  return hostRoutes(labels).flatMap((route) => {
+    const paths = pathsOf(labels, route);
+    return originsOf(
+      labels[`io.drover.lb.${route}.host`],
+      labels[`io.drover.lb.${route}.tls`],
+      false,
+    ).flatMap((origin) => (paths.length > 0 ? paths : [""]).map((path) => origin + path));
+  });
+}
+
+/**
+ * Returns the paths that `route` leaves to such routes, under its present names and those in `changes`. `urls` has
+ * those of all routes in the cluster.
+ */
+export function otherPaths(labels: Texts, route: string, urls: string[], changes: Changes = {}): string[] {
+  const hosts = [...namesOf(labels, route), ...namesOf(changes, route)];
+  const isOwn = (host: string, path: string) =>
+    hostRoutes(labels).some(
+      (each) => namesOf(labels, each).includes(host) && pathsOf(labels, each).includes(path),
+    );
   const roots = pathsOf(labels, route);
-  const isOther = (path: string) =>
-    path !== "" && !own.includes(path) && (roots.length === 0 || roots.some((each) => path.startsWith(each)));
-  const found = urls.map(split).filter(({ host, path }) => hosts.includes(host) && isOther(path));
+  const isBelow = (path: string) =>
+    path !== "" && (roots.length === 0 || roots.some((each) => path.startsWith(each)));
+  const found = urls
+    .map(split)
+    .filter(({ host, path }) => hosts.includes(host) && isBelow(path) && !isOwn(host, path));
   return [...new Set(found.map(({ path }) => path))];
 }
 
@@ -40,9 +64,7 @@ function originsOf(
     : redirects && tls === "redirect"
       ? ["http", "https"]
       : ["https"];
-  // The URLs leave out names with a wildcard.
-  const names = items(hosts?.toLowerCase()).filter((each) => !each.includes("*"));
-  return schemes.flatMap((scheme) => names.map((name) => `${scheme}://${name}`));
+  return schemes.flatMap((scheme) => items(hosts?.toLowerCase()).map((name) => `${scheme}://${name}`));
 }
 
 /** Throws if the change would pass the requests for a path between `route` and a route of another workload. */
@@ -54,8 +76,7 @@ export function requirePathsServed(labels: Texts, route: string, changes: Change
     );
   const served = urls.map(split);
   const otherwise = "or change the labels of both routes together; a stack has them under Files.";
-  // A first route has no domain yet.
-  for (const path of otherPaths({ [host]: changes[host] ?? "", ...labels }, route, urls)) {
+  for (const path of otherPaths(labels, route, urls, changes)) {
     const gained = difference(changes, labels, false).find(
       (origin) => !served.some((each) => each.origin === origin && each.path === path),
     );

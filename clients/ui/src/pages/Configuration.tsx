@@ -22,6 +22,7 @@ import { Body, Section } from "../components/Page";
 import { Failure, Loaded } from "../components/states";
 import { None } from "../components/values";
 import { readBasics } from "../model/containerSettings";
+import { declaredUrls } from "../model/domainPaths";
 import { isAnonymous, withAnonymousNames } from "../model/mounts";
 import { anyRoute, hostRoutes, routeAddress } from "../model/routeLabels";
 import { readSpec } from "../model/serviceSettings";
@@ -50,7 +51,9 @@ function Forms({ name, workload, choices, first, deployed }: FormsProps): ReactE
   ];
   const routes = hostRoutes(labels);
   // A node of an earlier release sends no URLs.
-  const urls = useRoutes().data?.Routes.flatMap((each) => each.URLs ?? []);
+  const served = useRoutes().data?.Routes.flatMap((each) => each.URLs ?? []) ?? [];
+  const declared = useServices().data?.flatMap((each) => declaredUrls(readSpec(each.Spec, {}).labels)) ?? [];
+  const urls = [...served, ...declared];
   const otherRoute =
     anyRoute(labels, environment) ?? (deployed && anyRoute(deployed.labels, deployed.environment));
   const rows = [
