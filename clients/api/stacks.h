@@ -139,7 +139,7 @@ struct MountedPaths {
 };
 
 struct Deploy {
-  std::optional<TextMap> files, binaryFiles;
+  std::optional<TextMap> files, binaryFiles, unedited;
   Texts composeFiles, keepLive, useLocal;
   std::optional<Texts> envFiles, profiles;
   Text outerEnvFile, message, onFailure;
@@ -152,6 +152,9 @@ struct Deploy {
   void fields(Fields& f) {
     f("Files", files, "Give at most one of `Files`, `Git` and `Template`.");
     f("BinaryFiles", binaryFiles, "More files, in base64.")("ComposeFiles", composeFiles);
+    f("Unedited", unedited,
+      "From an editor, the earlier text of each file that it has changed. A later deploy without "
+      "this member needs `force` to undo those changes.");
     f("EnvFiles", envFiles)("OuterEnvFile", outerEnvFile)("Mounts", mounts);
     f("KeepLive", keepLive)("UseLocal", useLocal)("Git", git)("Template", origin);
     f("Variables", variables, "Strings, numbers or booleans; null removes one.");

@@ -204,7 +204,22 @@ int syncStack(Context& context) {
   return requestPlan(context, stackPath(context.operands[0]) + "/sync", {});
 }
 
+int printStoredFile(Context& context) {
+  const std::string name = context.value("file");
+  const auto stored =
+      context.client.get<api::StackFiles>(stackPath(context.operands[0]) + "/files");
+  if (!stored.files.contains(name)) {
+    Words names;
+    for (const auto& each : stored.files) names.push_back(each.first);
+    throw std::runtime_error("revision " + std::to_string(stored.revision) + " has no text file " +
+                             printable(name) + "; it has " + printable(joined(names)));
+  }
+  context.out << stored.files.at(name);
+  return exitSuccess;
+}
+
 int exportStack(Context& context) {
+  if (context.has("file")) return printStoredFile(context);
   context.out
       << context.client.get<api::ExportedStack>(stackPath(context.operands[0]) + "/export").file;
   return exitSuccess;
@@ -378,7 +393,11 @@ Commands stackCommands() {
         {"--from", "REVISION", "The earlier revision (default: the one before --to)"},
         {"--to", "REVISION", "The later revision (default: the current one)"}},
        showDiff},
-      {"stack export", "STACK", "Print a Compose file for the running services", {}, exportStack},
+      {"stack export",
+       "STACK",
+       "Print a Compose file for the running services",
+       {{"--file", "NAME", "Print this stored file instead, with the edits from the web UI"}},
+       exportStack},
       {"stack history", "STACK", "List the revisions of a stack", listOptions(), showHistory},
       {"stack ls", "", "List stacks", listOptions(), listStacks},
       stackRemoval("stack rm", "Remove stacks and their revisions"),

@@ -42,6 +42,35 @@ def nothing_left(cluster):
     remove_all(cluster[2])
 
 
+def test_a_deploy_of_an_older_file_does_not_undo_an_edit_in_the_web_ui(cluster, tmp_path):
+    node = cluster[0]
+    own = f"""services:
+  web:
+    image: busybox
+    init: true
+    command: sleep 1d
+    deploy: {QUICK}
+    environment: [TAG=$TAG]
+"""
+    edited = own + "    labels:\n      team: shop\n"
+    body = {"Files": {"compose.yaml": edited}, "Unedited": {"compose.yaml": own}, "Variables": {"TAG": "1"}}
+    assert node.api.post("/drover/stacks/shop/deploy?resolve-image=never", body).status == 200
+    await_revision(node, "shop", 1)
+    deploy(node, "shop", "--set", "TAG=2", cwd=tmp_path)
+
+    write(tmp_path, {"compose.yaml": own})
+    assert "undo an edit in the web UI" in deploy(node, "shop", cwd=tmp_path, status=1)[1]
+    assert "it has compose.yaml" in plugin.run(node, "stack", "export", "shop", "--file=typo", status=1)[1]
+    stored = plugin.run(node, "stack", "export", "shop", "--file=compose.yaml")[0]
+    assert stored == edited
+
+    write(tmp_path, {"compose.yaml": stored.replace("sleep 1d", "sleep 2d")})
+    deploy(node, "shop", cwd=tmp_path)
+    write(tmp_path, {"compose.yaml": own})
+    deploy(node, "shop", cwd=tmp_path)
+    await_revision(node, "shop", 4)
+
+
 def differences(one, other, path=""):
     if isinstance(one, dict) and isinstance(other, dict):
         return [each for key in sorted(one | other)

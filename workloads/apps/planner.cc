@@ -6,6 +6,7 @@
 #include "base/sandbox.h"
 #include "docker/project_search.h"
 #include "workloads/apps/anonymous_volumes.h"
+#include "workloads/apps/model/edited_lines.h"
 #include "workloads/apps/model/json_edit.h"
 #include "workloads/apps/model/loopback.h"
 #include "workloads/apps/model/lost_variables.h"
@@ -90,6 +91,19 @@ void Planner::checkVariables(const DeployRequest& request, const std::vector<std
     // A rollback drops the variables that the undone revision has set.
     if (!names.empty() || !each->rollbackTo) return;
   }
+}
+
+void Planner::checkEdits(const DeployRequest& request, Draft& draft) const {
+  Source& source = draft.content.source;
+  const bool keepsFiles = !request.git && !request.origin && request.source.files.empty();
+  if (keepsFiles || draft.revision.rollbackTo != 0) return;
+  if (request.unedited) return recordEdit(request.stack, *request.unedited, source);
+  if (source.uneditedLines.empty()) return;
+  source.uneditedLines.clear();
+  std::string why =
+      whyEditIsUndone(request.stack, stacks_.content(draft.stack.current()).source, source);
+  // The files may have the same changes in another notation.
+  if (!why.empty() && draft.plan.changesAnything()) draft.plan.needsForce.push_back(std::move(why));
 }
 
 base::Task<> Planner::load(const DeployRequest& request, Draft& draft) {
@@ -196,6 +210,7 @@ base::Task<> Planner::plan(const DeployRequest& request, Draft& draft) {
                                   " exists outside this stack, and is used as it is");
   }
   draft.plan.changes = compareSpecs(live, wanted);
+  checkEdits(request, draft);
   for (std::string& each : volumeWarnings(draft.plan.changes))
     draft.plan.warnings.push_back(std::move(each));
   draft.plan.drift = overwrittenDrift(findDrift(live.specs, stacks_.sinceDeployed(draft.stack)),

@@ -41,6 +41,7 @@ class Planner {
                          Draft& draft);
   void checkVariables(const DeployRequest& request, const std::vector<std::string>& warnings,
                       Draft& draft) const;
+  void checkEdits(const DeployRequest& request, Draft& draft) const;
   base::Task<> load(const DeployRequest& request, Draft& draft);
   base::Task<> plan(const DeployRequest& request, Draft& draft);
   base::Task<> judge(const DeployRequest& request, const StackSpecs& wanted, Draft& draft);

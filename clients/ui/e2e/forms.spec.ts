@@ -15,8 +15,13 @@ services:
         - MODE=test
 `;
 
-function deploy(Files: Record<string, string>, stack = "blog"): void {
-  drover("api", `/drover/stacks/${stack}/deploy?resolve-image=never`, "--data", JSON.stringify({ Files }));
+function deploy(Files: Record<string, string>, stack = "blog", query = ""): void {
+  drover(
+    "api",
+    `/drover/stacks/${stack}/deploy?resolve-image=never${query}`,
+    "--data",
+    JSON.stringify({ Files }),
+  );
 }
 
 function storedFile(): string {
@@ -32,7 +37,7 @@ test("HTTPS for a domain waits for the service that serves one of its paths", as
     init: true
     command: httpd -f -h /etc
     labels:
-      io.drover.lb.${name}.host: two.example
+      io.drover.lb.${name}.host: \${DOMAIN:-two.example}
 `;
   deploy(
     { "compose.yaml": `services:\n${service("web")}${service("api")}      io.drover.lb.api.path: /api\n` },
@@ -84,10 +89,13 @@ test("forms edit a stack's file", async ({ page }) => {
     docker("service", "inspect", "-f", "{{.Spec.TaskTemplate.ContainerSpec.Env}}", "blog_web");
   await expect.poll(variables).toContain("KEY=a$b: c");
 
+  expect(() => deploy({ "compose.yaml": file })).toThrow("would undo an edit in the web UI");
+  expect(drover("stack", "export", "blog", "--file", "compose.yaml").trim()).toBe(storedFile().trim());
+
   // Someone else deploys while the form is open.
   await expect(page.getByText("KEY", { exact: false }).first()).toBeVisible();
   await button(page, "Edit scheduled job").click();
-  deploy({ "compose.yaml": file });
+  deploy({ "compose.yaml": file }, "blog", "&force=1");
   await dialogOf(page).getByLabel("Command", { exact: true }).fill("true");
   await dialogOf(page).getByLabel("Schedule", { exact: true }).fill("@daily");
   await complete(page, "Deploy");

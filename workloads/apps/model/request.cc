@@ -100,6 +100,12 @@ void readDeployBody(const api::Deploy& body, DeployRequest& request) {
   if (hasFiles) checkFiles(request.source);
   if (!hasFiles && request.source.envFiles != docker::EnvFiles())
     refuseRequest("EnvFiles and OuterEnvFile need Files; for a repository, use Git.EnvFiles");
+  request.unedited = body.unedited;
+  if (request.unedited && !hasFiles) refuseRequest("Unedited needs Files");
+  size_t uneditedBytes = 0;
+  for (const auto& each : body.unedited.value_or(docker::Files()))
+    uneditedBytes += each.second.size();
+  if (uneditedBytes > docker::maxProjectBytes) refuseRequest("Unedited exceeds 512 KiB");
   if (body.mounts) request.mounts = readClientMounts(*body.mounts);
   if (request.mounts && !hasFiles) refuseRequest("Mounts needs Files");
   request.keepLive = limited(body.keepLive, "KeepLive");

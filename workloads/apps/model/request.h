@@ -32,7 +32,8 @@ struct DeployRequest {
   bool isRestricted = false;  // it has the rights of a member
   ResolveImages resolve = ResolveImages::always;
 
-  Source source;  // without files unless they were sent
+  Source source;                          // without files unless they were sent
+  std::optional<docker::Files> unedited;  // set if the files are an edit in the web UI
   std::optional<ClientMounts> mounts;
   std::vector<std::string> keepLive, useLocal;  // paths in the project, for conflicts
   std::optional<GitLink> git;

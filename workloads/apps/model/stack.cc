@@ -281,6 +281,10 @@ void writeSource(base::JsonWriter& json, const Source& source) {
   if (source.envFiles.named) json.members("EnvFiles", *source.envFiles.named);
   if (!source.envFiles.outer.empty()) json.member("OuterEnvFile", source.envFiles.outer);
   if (source.buildsAll) json.member("BuildsAll", true);
+  if (source.uneditedLines.empty()) return;
+  json.object("UneditedLines");
+  for (const auto& [hash, count] : source.uneditedLines) json.member(hash, count);
+  json.endObject();
 }
 
 Source readSource(const rapidjson::Value& json) {
@@ -290,6 +294,8 @@ Source readSource(const rapidjson::Value& json) {
   if (at(json, "EnvFiles").IsArray()) source.envFiles.named = base::texts(json, "EnvFiles");
   source.envFiles.outer = base::text(json, "OuterEnvFile");
   source.buildsAll = base::isTrue(json, "BuildsAll");
+  for (const auto& [hash, count] : membersOf(at(json, "UneditedLines")))
+    source.uneditedLines[hash] = count->IsUint64() ? count->GetUint64() : 0;
   addBinaryFiles(source, base::textMap(json, "BinaryFiles"));
   return source;
 }

@@ -28,6 +28,8 @@ struct Source {
   docker::Variables environment;  // from the client's shell, for these files only
   docker::EnvFiles envFiles = {};
   bool buildsAll = false;  // also the services that name an image
+  // How often the files had a line before it was edited in the web UI, by the line's hash.
+  std::map<std::string, uint64_t> uneditedLines = {};
   bool operator==(const Source&) const = default;
 };
 

@@ -78,7 +78,7 @@ export function convertProject(conversion: Conversion): Action {
       query: { "resolve-image": "local" },
       planQuery: { "without-project": 1 },
       body: {
-        ...editedSource({ ...noFiles, ComposeFiles: source.ComposeFiles, Profiles }, source.Files),
+        ...editedSource({ ...noFiles, ComposeFiles: source.ComposeFiles, Profiles }, source.Files, files),
         Variables: variableChanges(formerVariables, variables),
         Message: "Converted from a Compose project",
       },

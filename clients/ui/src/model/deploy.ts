@@ -30,13 +30,21 @@ export function variableChanges(before: Texts, after: Texts): VariableChanges {
   return Object.fromEntries(changedNames(before, after).map((name) => [name, after[name] ?? null]));
 }
 
-/** A request with files replaces the whole source, so it repeats the parts that the editor does not show. */
-export function editedSource(saved: StackFiles, Files: Texts): Partial<StackFiles> {
+/**
+ * A request with files replaces the whole source, so it repeats the parts that the editor does not show.
+ * The server refuses a later deploy from the CLI that would undo the changes since `unedited`.
+ */
+export function editedSource(
+  saved: StackFiles,
+  Files: Texts,
+  unedited = saved.Files,
+): Partial<StackFiles> & { Unedited: Texts } {
   const { BinaryFiles, ComposeFiles, Profiles, EnvFiles, OuterEnvFile } = saved;
   // Sending a name from the shell would remove the stack's variable of that name.
   const fromShell = Object.entries(saved.Environment ?? {}).filter(([name]) => !(name in saved.Variables));
   return {
     Files,
+    Unedited: Object.fromEntries(changedNames(unedited, Files).map((name) => [name, unedited[name] ?? ""])),
     BinaryFiles,
     ComposeFiles,
     Profiles,

@@ -35,12 +35,17 @@ export function review(
   // A conversion that is completed here must not update the images either.
   const resolution = ({ images }: Texts) =>
     draft.selection ? "local" : exists && !images ? "changed" : undefined;
+  // The files of a new stack are the user's own, unless a conversion has adapted them already.
+  const unedited = exists || draft.selection ? saved.Files : draft.files;
   const deploymentOf = (values: Texts): Deployment => ({
     stack: name,
     verb: "deploy",
     version: draft.base,
     query: { "resolve-image": resolution(values) },
-    body: { ...(isFromGit ? {} : editedSource(saved, additions?.files(values) ?? draft.files)), Variables },
+    body: {
+      ...(isFromGit ? {} : editedSource(saved, additions?.files(values) ?? draft.files, unedited)),
+      Variables,
+    },
   });
   const variables = Object.keys(Variables).join(", ");
   return planned({
