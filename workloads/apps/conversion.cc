@@ -8,6 +8,7 @@
 #include "cluster/catalog/container_spec.h"
 #include "labels/decode.h"
 #include "labels/protection_labels.h"
+#include "labels/quantity.h"
 #include "workloads/apps/model/container_difference.h"
 #include "workloads/apps/model/json_edit.h"
 #include "workloads/apps/model/renamed_container.h"
@@ -129,8 +130,8 @@ void requireSameDeployKeys(const std::string& service, const ProjectContainer& c
   const Labels own = textMembers(running["Labels"]);
   const std::string start = "service " + container.service + ": Compose ignores ";
   for (const auto& [key, value] : textMembers(spec["Labels"])) {
-    if (configuresRoute(key) && key != "traefik.enable" &&
-        (!own.contains(key) || own.at(key) != value))
+    const bool turnsRoutesOff = key == "traefik.enable" && labels::parseBoolean(value) == false;
+    if (configuresRoute(key) && !turnsRoutesOff && (!own.contains(key) || own.at(key) != value))
       throw base::ApiError(409,
                            (start + key)
                                .append(" in deploy.labels, but a stack would serve that "
