@@ -3,8 +3,10 @@
 #include "base/rfc3339.h"
 #include "base/wall_clock.h"
 #include "cluster/agent/environments.h"
+#include "docker/loopback_address.h"
 #include "storage/access_restore.h"
 #include "storage/restored_workloads.h"
+#include "workloads/orchestrator/model/container_labels.h"
 
 namespace storage {
 namespace {
@@ -119,12 +121,29 @@ class ClusterRestore {
     std::ranges::move(warnings, std::back_inserter(run_.job.warnings));
   }
 
+  // What a practice restore has created does not count, so that a take-over can follow it.
   bool isInUse() const {
-    const auto publishes = [](const auto& each) { return !each.second->second.ports.empty(); };
-    return !site_.services.directory.services().empty() ||
-           std::ranges::any_of(site_.context.nodes.nodes(), [&](const cluster::Node& node) {
-             return std::ranges::any_of(site_.context.index.of(node.id), publishes);
-           });
+    const rapidjson::Value& objects = base::child(run_.state, "objects");
+    for (const auto& [id, service] : site_.services.directory.services()) {
+      const std::string key = std::string(services::serviceKind.prefix) + id;
+      if (run_.wasTakenOver || !base::member(objects, key.c_str())) return true;
+    }
+    std::set<std::string> restored;
+    for (const rapidjson::Value& each : base::elements(run_.state, "containers")) {
+      if (!run_.wasTakenOver) restored.emplace(base::text(each, "name"));
+    }
+    const auto isReachable = [](const catalog::HostPort& port) {
+      return !docker::isLoopbackAddress(port.ip);
+    };
+    const auto publishes = [&](const auto& each) {
+      const auto& container = each.second->second;
+      return std::ranges::any_of(container.ports, isReachable) &&
+             !orchestrator::isTask(container.labels) &&
+             std::ranges::find_first_of(container.names, restored) == container.names.end();
+    };
+    return std::ranges::any_of(site_.context.nodes.nodes(), [&](const cluster::Node& node) {
+      return std::ranges::any_of(site_.context.index.of(node.id), publishes);
+    });
   }
 
   // It stays read-only until the end, so that a half-restored cluster never replaces the backup.

@@ -11,7 +11,7 @@ struct SettingsRestore {
   std::map<std::string, std::string> saved;
   bool takesOver = false;
   bool keepsOwnUsers = false;  // the backup's users and sign-in providers were not restored
-  bool hasWorkloads = false;   // this cluster has services, or containers that publish ports
+  bool hasWorkloads = false;   // this cluster has services or published ports of its own
 };
 
 }  // namespace storage

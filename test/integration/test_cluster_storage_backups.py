@@ -261,7 +261,13 @@ def test_a_new_cluster_restores_everything(site, tmp_path, take_over):
         assert app.refuses("snapshot", "--backup")
         assert target.contents() == stored
         site.drover("config", "unset", "publish_allow")
+        service(site.via, "own")
         assert "would also close the ports" in target.restore_cluster(site, key, status=1)[1]
+        site.drover("config", "set", "publish_allow=0.0.0.0/0,::/0")
+        assert "cluster's own workloads" in target.restore_cluster(site, key)[1]
+        site.docker("service", "rm", "own")
+        target.restore_cluster(site, key, "--take-over")
+        assert "ops@example.com" in site.drover("config", "ls")
 
 
 def test_a_new_cluster_restores_users_before_the_workloads_of_their_environment(site, tmp_path):
