@@ -295,6 +295,9 @@ base::Task<api::ClusterSettings> ClusterSettings::change(const catalog::ApiReque
   co_await replace(current, next);
   api::ClusterSettings all = co_await list();
   const api::Texts changed = changedSettings(before, after);
+  if (keepsFormerWebPort(before, after))
+    all.warnings.push_back("web_url is still " + after.at("web_url") +
+                           ", so invitations and sign-ins lead to the former port");
   for (const api::ClusterSetting& each : all.settings) {
     if (each.name == "web_listen" && each.value.value_or("").empty() && each.overrides.empty() &&
         after.contains("web_url") && std::ranges::count(changed, "web_url") > 0)

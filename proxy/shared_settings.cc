@@ -1,5 +1,7 @@
 #include "proxy/shared_settings.h"
 
+#include <re2/re2.h>
+
 #include <algorithm>
 #include <set>
 
@@ -21,12 +23,14 @@ std::string whyNotRestored(const std::string& name, const std::string& value,
                            const storage::SettingsRestore& restore, const api::TextMap& present) {
   if (restore.hasWorkloads) {
     // Without it, the restored ports would be open to everyone.
-    if (name == "publish_allow" && !value.empty() && value != "all")
+    if (name == "publish_allow" && !value.empty())
       throw base::ApiError(409, "the backup has the setting publish_allow=" + value +
                                     ", which would also close the ports that this cluster "
-                                    "publishes; set it, or publish_allow=all, with \"docker "
-                                    "drover config set\", and run the command again");
-    return "it would also apply to the workloads that this cluster has";
+                                    "publishes; set it with \"docker drover config set\", and run "
+                                    "the command again. The value 0.0.0.0/0,::/0 leaves all ports "
+                                    "open to everyone, including the restored ones");
+    return "it would also apply to this cluster's own workloads, so set it with \"docker drover "
+           "config set\" if you want that";
   }
   if (name == "local_passwords" && value == "off" && !restoresProviders(restore, present))
     return "set it when a provider's sign-in works";
@@ -80,6 +84,17 @@ std::vector<RestoredSettings> settingsToRestore(const storage::SettingsRestore& 
   }
   if (!acme.values.empty()) groups.push_back(std::move(acme));
   return groups;
+}
+
+bool keepsFormerWebPort(const api::TextMap& before, const api::TextMap& after) {
+  const auto portIn = [](const api::TextMap& values, const char* name) {
+    const std::string value = values.contains(name) ? values.at(name) : "";
+    std::string port;
+    RE2::PartialMatch(value, R"(:(\d+)/?$)", &port);
+    return port.empty() && value.starts_with("https://") ? "443" : port;
+  };
+  const std::string former = portIn(before, "web_listen"), now = portIn(after, "web_listen");
+  return !former.empty() && !now.empty() && now != former && portIn(after, "web_url") == former;
 }
 
 bool canLockOut(const api::TextMap& before, const api::TextMap& after) {

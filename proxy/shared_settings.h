@@ -35,6 +35,8 @@ inline constexpr catalog::ObjectKind<SharedSettings> sharedSettingsKind{
 api::Texts changedSettings(const api::TextMap& before, const api::TextMap& after);
 // Returns whether an admin who signs in now may be unable to do so afterwards.
 bool canLockOut(const api::TextMap& before, const api::TextMap& after);
+// Returns whether web_url names the port that web_listen had before this change, and no longer has.
+bool keepsFormerWebPort(const api::TextMap& before, const api::TextMap& after);
 
 struct RestoredSettings {
   api::TextMap values;

@@ -43,10 +43,20 @@ Test(shared_settings, a_cluster_with_workloads_keeps_its_settings) {
   const storage::SettingsRestore inUse{
       .saved = savedSettings, .takesOver = true, .hasWorkloads = true};
   cr_expect_throw(proxy::settingsToRestore(inUse, {}), base::ApiError);
-  cr_expect_eq(restoredNames(inUse, {{"publish_allow", "all"}}), "");
+  cr_expect_eq(restoredNames(inUse, {{"publish_allow", "0.0.0.0/0,::/0"}}), "");
 }
 
 Test(shared_settings, a_second_restore_reports_nothing_that_is_equal) {
   cr_expect(proxy::settingsToRestore({.saved = savedSettings, .hasWorkloads = true}, savedSettings)
                 .empty());
+}
+
+Test(shared_settings, a_web_url_that_stays_on_the_former_port_is_noticed) {
+  const auto isLeftBehind = [](const char* listen, const char* url) {
+    return proxy::keepsFormerWebPort({{"web_listen", ":8443"}},
+                                     {{"web_listen", listen}, {"web_url", url}});
+  };
+  cr_expect(isLeftBehind("0.0.0.0:9444", "https://ui.example:8443/"));
+  cr_expect_not(isLeftBehind("0.0.0.0:8443", "https://ui.example:8443/"));
+  cr_expect_not(isLeftBehind(":9444", "https://ui.example"));
 }
