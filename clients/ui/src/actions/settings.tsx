@@ -37,6 +37,12 @@ function addresses(text: string): string[] {
   return text.split(/[\s,]+/).filter(Boolean);
 }
 
+function mailServer(text: string): string {
+  if (/[/@\s]/.test(text.trim()))
+    throw new Error("Write only the host and the port of the mail server, such as mail.example.com:587.");
+  return text.trim();
+}
+
 function telegramUrl(token: string, chat: string): string {
   if (!/^\d+:[\w-]+$/.test(token.trim())) throw new Error("A bot token looks like 123456:ABC-def.");
   return `https://api.telegram.org/bot${token.trim()}/sendMessage?chat_id=${encodeURIComponent(chat.trim())}`;
@@ -74,6 +80,7 @@ export const addNotification = action({
     chat: { label: "Chat ID", isRequired: true, isHalf: true, when: isTelegram },
     server: {
       label: "Mail server",
+      about: "the mail server",
       placeholder: "mail.example.com:587",
       isRequired: true,
       isHalf: true,
@@ -99,7 +106,7 @@ export const addNotification = action({
     const destination =
       format === "mail"
         ? {
-            URL: `${mailSchemes[encryption]}://${credentials}${server.trim()}`,
+            URL: `${mailSchemes[encryption]}://${credentials}${mailServer(server)}`,
             From: from.trim(),
             To: addresses(to),
           }
