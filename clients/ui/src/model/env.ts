@@ -2,7 +2,7 @@
 
 import type { Texts } from "../api/types";
 
-const escapes: Texts = { n: "\n", r: "\r", t: "\t", '"': '"', "\\": "\\" };
+const escapes: Texts = { n: "\n", r: "\r", t: "\t", '"': '"', "\\": "\\", $: "$" };
 
 /** Where `expands` allows it, ${NAME} becomes the value of an earlier line, if there is one. */
 export function parseEnv(
@@ -23,14 +23,19 @@ export function parseEnv(
       );
     }
     const [, name, double, single, plain] = match;
-    const value =
-      double?.replace(/\\(.)/g, (whole, letter: string) => escapes[letter] ?? whole) ??
-      single ??
-      plain?.replace(/\s#.*/, "").trim();
     if (name === undefined) continue;
     const earlier = (whole: string, used: string) =>
       (expands(name, whole) ? entries.findLast(([each]) => each === used)?.[1] : undefined) ?? whole;
-    entries.push([name, (single === undefined ? value?.replace(/\$\{(\w+)\}/g, earlier) : value) ?? ""]);
+    const value =
+      double?.replace(/\\(.)|\$\{(\w+)\}/g, (whole, letter: string | undefined, used: string) =>
+        letter === undefined ? earlier(whole, used) : (escapes[letter] ?? whole),
+      ) ??
+      single ??
+      plain
+        ?.replace(/\s#.*/, "")
+        .trim()
+        .replace(/\$\{(\w+)\}/g, earlier);
+    entries.push([name, value ?? ""]);
   }
   return Object.fromEntries(entries);
 }
@@ -47,6 +52,12 @@ export function editedEnv(text: string, before: Texts): Texts {
       );
   }
   return after;
+}
+
+/** Returns the variables that get a `$$`, which a form keeps and Compose would read as one `$`. */
+export function withDoubledDollar(text: string, before: Texts): string[] {
+  const lines = text.matchAll(/^[ \t]*(?:export[ \t]+)?([^\s=#]+)[ \t]*=(?![ \t]*').*\$\$/gm);
+  return [...lines].map(([, name = ""]) => name).filter((name) => !before[name]?.includes("$$"));
 }
 
 /** Returns text from which parseEnv() reads the same. */

@@ -2,7 +2,7 @@ import { describe, expect, test } from "vitest";
 import type { Container } from "../api/types";
 import { fieldOf } from "./complaints";
 import { adaptedSource, type StartMode } from "./conversion";
-import { editedEnv, envItems } from "./env";
+import { editedEnv, envItems, withDoubledDollar } from "./env";
 import { formatMemory, parseCpus, parseMemory } from "./limits";
 import { matchingLines } from "./logs";
 import { mountLines, withAnonymousNames } from "./mounts";
@@ -375,4 +375,9 @@ test("the key of a converted anonymous volume does not make it a named one", () 
   const deployed = { [anonymous]: "on", "shop_data:/data": "on" };
   const mounts = withAnonymousNames({ "db-pg:/pg": "on", "data:/data": "on" }, deployed);
   expect(Object.keys(mounts)).toEqual([anonymous, "data:/data"]);
+});
+
+test("a pasted .env can escape a dollar sign, and a doubled one is named", () => {
+  expect(envItems('A=1\nB="pa\\$\\$ \\${A} ${A}"')).toEqual(["A=1", "B=pa$$ ${A} 1"]);
+  expect(withDoubledDollar("A=a$$b\nB='a$$b'\nC=$$\nD=$", { C: "$$" })).toEqual(["A"]);
 });
