@@ -179,6 +179,8 @@ export const newContainer = action({
       splitWords(values.command),
     );
   },
-  run: async (values, { progress }) =>
-    runContainer(values.name, createRequest(values), progress, lines(values.networks).slice(1)),
+  async run(values, { progress }) {
+    if (values.domain) await (await import("../api/urls")).requireFreePaths(runLabels(values));
+    return runContainer(values.name, createRequest(values), progress, lines(values.networks).slice(1));
+  },
 });

@@ -2,6 +2,7 @@
 
 import type { BackupTarget } from "../api/drover";
 import type { Texts } from "../api/types";
+import { requirePathsServedByNew } from "../model/domainPaths";
 import { domainLabels } from "../model/input";
 import { isCoveredVolume, isHostDirectory, writableMounts } from "../model/mounts";
 import { anyRoute } from "../model/routeLabels";
@@ -22,7 +23,7 @@ export interface Additions {
 
 const targetLabel = "io.drover.backup.target";
 
-function additionsOf(stack: string, Files: Texts, targets: string[]): Additions {
+function additionsOf(stack: string, Files: Texts, targets: string[], urls: string[]): Additions {
   const ComposeFiles = defaultComposeFiles(Files);
   const services = keysOf({ Files, ComposeFiles }, "services");
   const settings = services.map((name) => ({ name, ...readSettings({ Files, ComposeFiles }, name) }));
@@ -75,8 +76,10 @@ function additionsOf(stack: string, Files: Texts, targets: string[]): Additions 
   return {
     fields,
     files({ domain = "", service = "", port = "", target }) {
+      const route = domainLabels(`${stack}-${service}`, domain, port);
+      requirePathsServedByNew(route, urls);
       const edits: [string, Texts][] = [
-        [service, domainLabels(`${stack}-${service}`, domain, port)],
+        [service, route],
         ...unprotected.map(({ name }): [string, Texts] => [name, target ? { [targetLabel]: target } : {}]),
       ];
       return edits.reduce(
@@ -87,10 +90,11 @@ function additionsOf(stack: string, Files: Texts, targets: string[]): Additions 
   };
 }
 
-/** Only admins can list the `targets`. */
+/** `urls` has those of all routes. Only admins can list the `targets`. */
 export function firstAdditions(
   stack: string,
   files: Texts,
+  urls: string[],
   targets: BackupTarget[] = [],
 ): Additions | undefined {
   try {
@@ -98,6 +102,7 @@ export function firstAdditions(
       stack,
       files,
       targets.filter((each) => !each.ReadOnly).map((each) => each.Name),
+      urls,
     );
   } catch {
     return undefined; // the plan names the mistake in the file

@@ -6,8 +6,8 @@ import { Steps, stepOf, useExplanation } from "../components/Why";
 import { Warning } from "../components/states";
 import { useDebounced } from "../components/useDebounced";
 import { variableChanges } from "../model/deploy";
-import { otherPaths, requirePathsServed, usesHttps } from "../model/domainPaths";
-import { editedEnv, formatEnv } from "../model/env";
+import { otherPaths, requirePathsServed, usesHttps, withDeployedValues } from "../model/domainPaths";
+import { editedEnv, formatEnv, withDoubledDollar } from "../model/env";
 import { hostsOf, items, lines, routePrefix, withoutScheme } from "../model/input";
 import { parseCpus, parseMemory } from "../model/limits";
 import { isAnonymous, isCoveredVolume, isHostDirectory, mountLines, writableMounts } from "../model/mounts";
@@ -43,14 +43,19 @@ interface KnownRoutes {
   other?: string;
   /** Those of all routes in the cluster. */
   urls?: string[];
+  /** The labels of the running service, in which a file's variables have their values. */
+  deployed?: Texts;
 }
 
-export function domainForm(service: string, labels: Texts, { known, other, urls = [] }: KnownRoutes): Form {
+export function domainForm(service: string, labels: Texts, routes: KnownRoutes): Form {
+  const { known, other, urls = [], deployed = {} } = routes;
+  const resolved = withDeployedValues(labels, labels, deployed);
   const prefix = known ? `io.drover.lb.${known}.` : routePrefix(service);
   const tls = labels[`${prefix}tls`] ?? "";
-  const paths = known ? otherPaths(labels, known, urls) : [];
+  const paths = known ? otherPaths(resolved, known, urls) : [];
+  const mode = resolved[`${prefix}tls`];
   const choice =
-    known && (!usesHttps(tls) ? "Off" : tls === "redirect" ? "On, and redirect HTTP" : "HTTPS only");
+    known && (!usesHttps(mode) ? "Off" : mode === "redirect" ? "On, and redirect HTTP" : "HTTPS only");
   return {
     label: known && known !== hostRoutes(labels)[0] ? `Domain of ${known}` : "Domain",
     subject: "the domain",
@@ -86,7 +91,9 @@ export function domainForm(service: string, labels: Texts, { known, other, urls 
     },
     preview: ({ hosts = "" }) => (
       <>
-        <DnsCheck typed={hosts} />
+        <DnsCheck
+          typed={withDeployedValues({ [`${prefix}host`]: hosts }, labels, deployed)[`${prefix}host`] ?? ""}
+        />
         {paths.length > 0 && (
           <Warning>
             Other routes serve {paths.join(", ")} on this domain. They keep their own names, HTTPS and allowed
@@ -113,8 +120,13 @@ export function domainForm(service: string, labels: Texts, { known, other, urls 
             [`${prefix}tls`]: (https === choice ? tls : httpsChoices[https]) || null,
             [`${prefix}allow`]: items(allow).join(",") || null,
           };
-      const all = known ? withSiblingRoutes(labels, known, own) : own;
-      requirePathsServed(labels, prefix.split(".")[3] ?? "", own, urls);
+      const all = known ? withSiblingRoutes(labels, known, own, resolved) : own;
+      requirePathsServed(
+        resolved,
+        prefix.split(".")[3] ?? "",
+        withDeployedValues(own, labels, deployed),
+        urls,
+      );
       return all;
     },
   };
@@ -129,6 +141,12 @@ export function variablesForm(variables: Texts): Form {
     fields: {
       text: { label: "Variables", kind: "lines", about: "of the variables", initial: formatEnv(variables) },
     },
+    preview: ({ text = "" }) =>
+      withDoubledDollar(text, variables).map((name) => (
+        <Warning key={name}>
+          {name} keeps both dollar signs of $$. If that stands for one, as in Compose, write one.
+        </Warning>
+      )),
     changes: ({ text = "" }) => variableChanges(variables, editedEnv(text, variables)),
   };
 }

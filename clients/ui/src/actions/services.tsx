@@ -353,6 +353,7 @@ export const newService = action({
     );
   },
   async run(values) {
+    if (values.domain) await (await import("../api/urls")).requireFreePaths(labelsOf(values));
     await post("/services/create", { body: newSpec(values, values.secrets ? await secretIds() : {}) });
     return undefined;
   },

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { declaredUrls, otherPaths, requirePathsServed } from "./domainPaths";
+import { declaredUrls, otherPaths, requirePathsServed, withDeployedValues } from "./domainPaths";
 
 const labels = {
   "io.drover.lb.web.host": "a.test",
@@ -67,4 +67,28 @@ test("the labels of a service without tasks give its URLs", () => {
     "http://a.test",
     "https://a.test/admin",
   ]);
+});
+
+test("a site gets HTTPS if another service's path has it under the one name that it uses", () => {
+  const site = { "io.drover.lb.a.host": "m.test,n.test" };
+  const change = (served: string) => () =>
+    requirePathsServed(site, "a", { ...site, "io.drover.lb.a.tls": "redirect" }, [served]);
+  expect(change("https://n.test/api")).not.toThrow();
+  expect(change("http://n.test/api")).toThrow("but not https://n.test/api");
+});
+
+test("only a path without a guard can return to its site", () => {
+  const api = { "io.drover.lb.a.host": "a.test", "io.drover.lb.a.path": "/api" };
+  const remove = (own: Record<string, string>) => () =>
+    requirePathsServed(own, "a", { "io.drover.lb.a.host": null }, urls);
+  expect(remove(api)).not.toThrow();
+  expect(remove({ ...api, "io.drover.lb.a.allow": "10.0.0.0/8" })).toThrow("would get the requests");
+});
+
+test("a variable in a label has the value of the deployed service", () => {
+  const resolve = (typed: string, written: string, deployed: string) =>
+    withDeployedValues({ host: typed }, { host: written }, { host: deployed }).host;
+  expect(resolve("${A},b.test", "${A}", "a.test,c.test")).toBe("a.test,c.test,b.test");
+  expect(resolve("www.${A}", "${A},www.${A}", "a.test,www.a.test")).toBe("www.a.test");
+  expect(resolve("new.test", "old.test", "drifted.test")).toBe("new.test");
 });

@@ -18,6 +18,28 @@ function namesOf(labels: Changes, route: string): string[] {
   return items(labels[`io.drover.lb.${route}.host`]?.toLowerCase());
 }
 
+/** Replaces the variables that a file's labels have in `values` with what the deployed service has for them. */
+export function withDeployedValues<Values extends Changes>(
+  values: Values,
+  labels: Texts,
+  deployed: Texts,
+): Values {
+  const resolved = Object.entries(values).map(([key, value]) => {
+    const [written, known] = [labels[key], deployed[key]];
+    if (!value || !written?.includes("$") || known === undefined) return [key, value];
+    const [from, to] = [items(written), items(known)];
+    const replaceItem = (item: string) =>
+      (from.length === to.length ? to[from.indexOf(item)] : undefined) ?? item;
+    return [
+      key,
+      items(value.replace(written, () => known))
+        .map(replaceItem)
+        .join(","),
+    ];
+  });
+  return Object.fromEntries(resolved) as Values;
+}
+
 /** Returns the URLs that a workload's labels ask for. The load balancer lists none while a service has no tasks. */
 export function declaredUrls(labels: Texts): string[] {
   return hostRoutes(labels).flatMap((route) => {
@@ -76,16 +98,23 @@ export function requirePathsServed(labels: Texts, route: string, changes: Change
     );
   const served = urls.map(split);
   const otherwise = "or change the labels of both routes together; a stack has them under Files.";
-  for (const path of otherPaths(labels, route, urls, changes)) {
-    const gained = difference(changes, labels, false).find(
-      (origin) => !served.some((each) => each.origin === origin && each.path === path),
+  for (const origin of difference(changes, labels, false)) {
+    // A new name stands for the whole site. A present one keeps the paths that it has.
+    const name = split(origin).host;
+    const related = namesOf(labels, route).includes(name)
+      ? urls.filter((each) => split(each).host === name)
+      : urls;
+    const path = otherPaths(labels, route, related, { [host]: name }).find(
+      (path) => !served.some((each) => each.origin === origin && each.path === path),
     );
-    if (gained)
+    if (path)
       throw new Error(
-        `Another route serves ${path} on this domain, but not ${gained}${path}. Add that to the other route first, ${otherwise}`,
+        `Another route serves ${path} on this domain, but not ${origin}${path}. Add that to the other route first, ${otherwise}`,
       );
   }
-  if (!changes[host]) return;
+  // A path without a guard can return to the rest of its site.
+  const isGuarded = ["allow", "users"].some((part) => labels[`io.drover.lb.${route}.${part}`]);
+  if (!changes[host] && !isGuarded) return;
   for (const path of pathsOf(labels, route)) {
     const lost = difference(labels, changes, true).find((origin) =>
       served.some((each) => each.origin === origin && each.path !== path && path.startsWith(each.path)),
@@ -95,4 +124,9 @@ export function requirePathsServed(labels: Texts, route: string, changes: Change
         `Another route would get the requests for ${lost}${path}. Keep that here until the other route has changed, ${otherwise}`,
       );
   }
+}
+
+/** Throws if the first route of a workload, which has these labels, would take over a path of another route. */
+export function requirePathsServedByNew(labels: Texts, urls: string[]): void {
+  for (const route of hostRoutes(labels)) requirePathsServed({}, route, labels, urls);
 }

@@ -44,10 +44,16 @@ function sharedDomain(start: string): Error {
 /**
  * Returns the changes of `route`, extended to the other routes of its domain. Those often protect a path, which
  * `route` would serve without that protection under a host or a scheme that they lack. Throws if they cannot follow.
+ * `resolved` has the labels with the values of their variables.
  */
-export function withSiblingRoutes(labels: Texts, route: string, changes: Changes): Changes {
+export function withSiblingRoutes(
+  labels: Texts,
+  route: string,
+  changes: Changes,
+  resolved = labels,
+): Changes {
   const key = (name: string, part: string) => `io.drover.lb.${name}.${part}`;
-  const hostsOf = (name: string) => items(labels[key(name, "host")]?.toLowerCase()).sort();
+  const hostsOf = (name: string) => items(resolved[key(name, "host")]?.toLowerCase()).sort();
   const siblings = hostRoutes(labels).filter(
     (each) => each !== route && hostsOf(each).some((host) => hostsOf(route).includes(host)),
   );
@@ -60,7 +66,7 @@ export function withSiblingRoutes(labels: Texts, route: string, changes: Changes
     return changes;
   const cannotFollow = siblings.find((each) => isRemoved || String(hostsOf(each)) !== String(hostsOf(route)));
   if (cannotFollow && changed.length > 0) throw sharedDomain(`The route ${cannotFollow} shares`);
-  const handwritten = handwrittenRoute(labels, hostsOf(route));
+  const handwritten = handwrittenRoute(resolved, hostsOf(route));
   if (handwritten && changed.length > 0) throw sharedDomain(`The route with ${handwritten} may share`);
   const whole = siblings.find((each) => !labels[key(each, "path")]);
   if (whole && labels[key(route, "path")] && changed.length > 0)

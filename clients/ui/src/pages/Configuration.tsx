@@ -7,22 +7,15 @@ import * as forms from "../actions/forms";
 import { editContainer } from "../actions/recreate";
 import { useStackFiles } from "../api/deploy";
 import type { Stack as StackRecord, StackFiles } from "../api/drover";
-import {
-  useBackupTargets,
-  useContainers,
-  useNetworks,
-  useRoutes,
-  useServices,
-  useVolumes,
-} from "../api/queries";
+import { useBackupTargets, useContainers, useNetworks, useServices, useVolumes } from "../api/queries";
 import { createStore } from "../api/store";
 import type { ContainerDetails, Service } from "../api/types";
+import { useClusterUrls } from "../api/urls";
 import { ActionButton } from "../components/buttons";
 import { Body, Section } from "../components/Page";
 import { Failure, Loaded } from "../components/states";
 import { None } from "../components/values";
 import { readBasics } from "../model/containerSettings";
-import { declaredUrls } from "../model/domainPaths";
 import { isAnonymous, withAnonymousNames } from "../model/mounts";
 import { anyRoute, hostRoutes, routeAddress } from "../model/routeLabels";
 import { readSpec } from "../model/serviceSettings";
@@ -50,17 +43,17 @@ function Forms({ name, workload, choices, first, deployed }: FormsProps): ReactE
     text,
   ];
   const routes = hostRoutes(labels);
-  // A node of an earlier release sends no URLs.
-  const served = useRoutes().data?.Routes.flatMap((each) => each.URLs ?? []) ?? [];
-  const declared = useServices().data?.flatMap((each) => declaredUrls(readSpec(each.Spec, {}).labels)) ?? [];
-  const urls = [...served, ...declared];
+  const urls = useClusterUrls();
   const otherRoute =
     anyRoute(labels, environment) ?? (deployed && anyRoute(deployed.labels, deployed.environment));
   const rows = [
     ...(first ? [first] : []),
     ...(routes.length > 0
       ? routes.map((route) =>
-          row(forms.domainForm(name, labels, { known: route, urls }), routeAddress(labels, route)),
+          row(
+            forms.domainForm(name, labels, { known: route, urls, deployed: deployed?.labels }),
+            routeAddress(labels, route),
+          ),
         )
       : [row(forms.domainForm(name, labels, { other: otherRoute, urls }), otherRoute)]),
     row(forms.variablesForm(environment), joined(Object.keys(environment))),

@@ -6,6 +6,7 @@ import { path as route } from "../../api/client";
 import type { StackFiles } from "../../api/drover";
 import { useBackupTargets, useRead } from "../../api/queries";
 import type { Texts } from "../../api/types";
+import { useClusterUrls } from "../../api/urls";
 import { goTo, linkTo, useParameter } from "../../app/location";
 import { FormField } from "../../components/FormField";
 import { Choice } from "../../components/buttons";
@@ -55,6 +56,7 @@ export default function NewStack(): ReactElement {
     enabled: !!project && formerRevision > 0,
   }).data?.Variables;
   const targets = useBackupTargets();
+  const urls = useClusterUrls();
   const missing = neededVariables(draft.files).filter((each) => !(each in draft.variables));
   const onDone = () => {
     save();
@@ -103,7 +105,7 @@ export default function NewStack(): ReactElement {
         : misplacedFiles(draft.files).filter((each) => !chosenPaths.includes(each.name));
       setUnplaced(misplaced);
       if (misplaced[0]) throw new Error(`Choose the path of ${misplaced[0].name} first.`);
-      const additions = project ? undefined : firstAdditions(name, draft.files, targets);
+      const additions = project ? undefined : firstAdditions(name, draft.files, urls, targets);
       const saved = { ...noFiles, ...draft.selection, Variables: formerVariables ?? {} };
       currentAction.set(review(name, saved, { ...draft, base: formerRevision }, false, onDone, additions));
     } catch (failure) {
