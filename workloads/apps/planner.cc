@@ -225,8 +225,9 @@ base::Task<> Planner::plan(const DeployRequest& request, Draft& draft) {
     std::vector<std::string> warnings = co_await access_.warningsOf(draft.stack, wanted);
     std::ranges::move(warnings, std::back_inserter(draft.plan.warnings));
   }
+  // One error names everything that --force would override. A dry run lists the drift separately.
   if (!draft.plan.drift.empty() && !request.overwritesDrift && !request.isDryRun)
-    throw base::ApiError(409, whyDriftBlocks(draft));
+    draft.plan.needsForce.insert(draft.plan.needsForce.begin(), whyDriftBlocks(draft));
   co_await mounts_.check(request, live.specs, draft);
   for (const Change& each : draft.plan.changes) {
     if (each.kind != "service" || each.action == Change::Action::remove) continue;
