@@ -51,3 +51,12 @@ Test(edited_lines, mounted_files_do_not_count) {
   apps::recordEdit("shop", {{"conf/app.yml", ""}}, source);
   cr_expect(source.uneditedLines.empty());
 }
+
+Test(edited_lines, the_same_line_of_another_service_is_no_substitute) {
+  const std::string other = "  db:\n    image: db\n";
+  const apps::Source edited = afterEdit(sourceWithFile(uneditedFile), uneditedFile + hostLines);
+  cr_expect(undoneBy(edited, uneditedFile + other + hostLines).starts_with("lack line"));
+  cr_expect_eq(
+      undoneBy(edited, "services:\n web: # site\n  labels:\n   io.drover.lb.a.host: a.example"),
+      "");
+}

@@ -27,18 +27,36 @@ bool definesServices(const std::string& path, const docker::ProjectSearch& searc
          std::ranges::none_of(search.binds(), mountsIt);
 }
 
-// Indentation and order do not count, and neither does the file that has a line.
+// Hashes each line with the keys above it, so that the same line of two services differs.
+void addLines(const std::string& path, std::string_view text, LineUses& lines) {
+  struct Parent {
+    size_t depth;
+    std::string hash;  // of its key and those above
+  };
+  const auto hashOf = [](std::string above, std::string_view line) {
+    return base::sha256(above.append(line)).substr(0, lineHashDigits);
+  };
+  std::vector<Parent> parents{{0, ""}};
+  size_t number = 0;
+  for (const labels::Part& line : labels::parts(text, '\n')) {
+    number++;
+    if (line.text.empty() || line.text.starts_with('#')) continue;
+    const size_t indentation = line.at - (text.rfind('\n', line.at) + 1);
+    // The items of a list can be as far left as its key.
+    const size_t depth = 2 * indentation + (line.text.starts_with('-') ? 2 : 1);
+    while (parents.back().depth >= depth) parents.pop_back();
+    LineUse& use = lines[hashOf(parents.back().hash, line.text)];
+    use = {use.count + 1, path, number};
+    parents.push_back(
+        {depth, hashOf(parents.back().hash, line.text.substr(0, line.text.find(':')))});
+  }
+}
+
+// The width of the indentation does not count, nor does the order, or the file that has a line.
 LineUses linesIn(const docker::Files& files, const docker::ProjectSearch& search) {
   LineUses lines;
   for (const auto& [path, text] : files) {
-    if (!definesServices(path, search)) continue;
-    size_t number = 0;
-    for (const labels::Part& line : labels::parts(text, '\n')) {
-      number++;
-      if (line.text.empty() || line.text.starts_with('#')) continue;
-      LineUse& use = lines[base::sha256(std::string(line.text)).substr(0, lineHashDigits)];
-      use = {use.count + 1, path, number};
-    }
+    if (definesServices(path, search)) addLines(path, text, lines);
   }
   return lines;
 }
@@ -79,10 +97,15 @@ std::string whyEditIsUndone(const std::string& stack, const Source& current, con
     }
   }
   if (lacking.empty() && restored.empty()) return {};
+  std::string options;
+  if (current.composeFiles.size() > next.composeFiles.size()) {
+    for (const std::string& each : current.composeFiles) options.append(" -f ").append(each);
+    options = " and deploy with" + options;
+  }
   return "this would undo an edit in the web UI, because the new files " +
          (lacking.empty() ? restored : lacking) +
          "; print the stored file with \"docker drover stack export " + stack + " --file " + file +
-         "\" and take over its changes, or deploy with --force";
+         "\", take over its changes" + options + ", or deploy with --force";
 }
 
 }  // namespace apps
