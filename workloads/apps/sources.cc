@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "docker/compose_variables.h"
+#include "docker/file_tree.h"
 #include "labels/text.h"
 #include "workloads/apps/templates/answers.h"
 #include "workloads/apps/templates/format.h"
@@ -108,6 +110,39 @@ void warnOfKeptProfiles(const Source& source, Draft& draft) {
     draft.plan.warnings.emplace_back(
         "COMPOSE_PROFILES has no effect, because the stack keeps the profiles of an earlier "
         "--profile; name the profiles that you want with --profile");
+}
+
+// Returns the variables of the files that Compose reads in place of the shell.
+docker::Variables variablesInEnvFiles(const Source& source) {
+  if (source.composeFiles.empty()) return {};
+  const std::string dotEnv =
+      docker::childPath(docker::directoryOf(source.composeFiles.front()), ".env");
+  const docker::VariableLookup none = [](const std::string&) {
+    return std::optional<std::string_view>();
+  };
+  docker::Variables all;
+  for (const std::string& path : source.envFiles.named.value_or(std::vector{dotEnv})) {
+    // Compose reports a file that is missing or invalid.
+    if (source.files.contains(path) && !docker::readEnvFile(source.files.at(path), none, all).ok())
+      return {};
+  }
+  return all;
+}
+
+// The web UI stores the variables that it asks for, so the user may not know of them.
+void warnOfOverriddenValues(const Source& before, const Source& after, Draft& draft) {
+  if (before.files.empty() || after.variables.empty()) return;
+  const docker::Variables earlier = variablesInEnvFiles(before);
+  for (const auto& [name, value] : variablesInEnvFiles(after)) {
+    const std::optional<std::string_view> stored = docker::findVariable(after.variables, name);
+    if (stored && stored != value && stored == docker::findVariable(before.variables, name) &&
+        docker::findVariable(earlier, name) != value)
+      draft.plan.warnings.push_back(
+          ("the new value of " + name)
+              .append(" in .env has no effect, because the stack has a variable of that name; "
+                      "remove it with --unset ")
+              .append(name));
+  }
 }
 
 }  // namespace
@@ -248,6 +283,7 @@ base::Task<docker::ComposeProject> Sources::read(const DeployRequest& request, D
     source.files = given.files;
     source.composeFiles = given.composeFiles;
     source.envFiles = given.envFiles;
+    warnOfOverriddenValues(before, source, draft);
   } else if (!isTemplate && selectsOtherFiles(request.stack, before, source)) {
     co_await readAgain(draft);
   }
