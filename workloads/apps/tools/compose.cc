@@ -153,9 +153,9 @@ base::Task<std::string> composeVersion(base::Loop& loop, const base::SandboxDire
 }
 
 // Compose does not print the content of a secret that comes from a variable. This further Compose
-// file makes it print those variables.
+// file makes it print those variables. Returns an empty string if there are none.
 std::string lookupFileOf(const docker::ComposeProject& project) {
-  JsonEdit file(R"({"x-values":{}})");
+  JsonEdit file;
   for (const auto& [path, text] : project.files) {
     if (!isYamlFile(project, path)) continue;
     const auto documents = base::parseYamlDocuments(text);
@@ -168,7 +168,7 @@ std::string lookupFileOf(const docker::ComposeProject& project) {
       }
     }
   }
-  return file.text();
+  return file["x-values"].IsNull() ? std::string() : file.text();
 }
 
 }  // namespace
@@ -197,7 +197,9 @@ base::Task<LoadedProject> loadProject(base::Loop& loop, std::string program, std
   for (const std::string& each : project.composeFiles)
     words.push_back("--file=" + directory.path() + "/project/" + each);
   for (const std::string& each : project.profiles) words.push_back("--profile=" + each);
-  words.push_back("--file=" + directory.write("values.json", lookupFileOf(project)));
+  // Compose 2.26 rejects a file with an empty list if it has to merge another file into it.
+  if (const std::string lookup = lookupFileOf(project); !lookup.empty())
+    words.push_back("--file=" + directory.write("values.json", lookup));
   words.insert(words.end(), {"config", "--format=json", "--no-path-resolution"});
   base::CommandResult result = co_await base::runSandboxed(loop, directory, std::move(command));
   std::string version;
