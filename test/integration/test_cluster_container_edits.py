@@ -79,7 +79,8 @@ def test_an_edit_keeps_the_data_and_a_broken_one_is_undone(cluster, tmp_path):
     assert "exited" in why and "the previous container is kept" in why
     assert names(one) == ["web running"] and inspect(one)["Id"] == made
     assert inspect(one)["HostConfig"]["RestartPolicy"]["Name"] == "always"
-    assert why.rstrip().endswith("\noops") and not any("oops" in each.log() for each in cluster)
+    assert why.rstrip().endswith("\noops")
+    assert [line for each in cluster for line in each.log().splitlines() if "oops" in line] == []
 
 
 def test_nothing_stops_for_a_mistake(cluster, tmp_path):
