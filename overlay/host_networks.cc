@@ -6,6 +6,7 @@
 
 #include "base/json.h"
 #include "cluster/catalog/network_record.h"
+#include "docker/merge_json.h"
 #include "docker/status_text.h"
 
 namespace overlay {
@@ -62,6 +63,19 @@ ListedIds HostNetworks::listedIds() const {
     if (owners.size() > 1 || overlays_.countOf(name) > 0) addListedIds(name, owners, ids);
   }
   return ids;
+}
+
+std::string HostNetworks::withSharedNames(const docker::CreateRequest& request) const {
+  std::string body = request.body();
+  const std::vector<std::string> asked = request.networks();
+  for (const auto& [omitted, listed] : listedIds()) {
+    if (std::ranges::count(asked, listed.id) == 0) continue;
+    const std::string from = docker::jsonString(listed.id),
+                      to = docker::jsonString(names_.at(omitted));
+    for (size_t at = body.find(from); at != body.npos; at = body.find(from, at + to.size()))
+      body.replace(at, from.size(), to);
+  }
+  return body;
 }
 
 void HostNetworks::addListedIds(const std::string& name, const Owners& owners,

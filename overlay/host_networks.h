@@ -12,6 +12,7 @@
 #include "cluster/catalog/record_feed.h"
 #include "cluster/nodes.h"
 #include "cluster/records.h"
+#include "docker/create_request.h"
 #include "overlay/model/listed_ids.h"
 #include "overlay/model/network_directory.h"
 
@@ -35,6 +36,9 @@ class HostNetworks {
   bool knows(std::string_view id) const;
   // Returns the networks that the list of networks omits in favor of another of the same name.
   ListedIds listedIds() const;
+  // Returns the request's body with the name in place of each listed ID that stands for several
+  // networks.
+  std::string withSharedNames(const docker::CreateRequest& request) const;
 
  private:
   using Owners = std::map<std::string, cluster::NodeId>;  // by network ID

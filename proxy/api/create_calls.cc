@@ -115,6 +115,12 @@ base::Task<> CreateCalls::place(Exchange& exchange, RouteMatch match) {
     co_await refuseContentType(exchange, parts_.local.engine());
     co_return;
   }
+  // Compose 2.26 names an external network by its listed ID, which can belong to another node than
+  // that of the container to replace.
+  if (!order.asked.policy.replaces.empty()) {
+    const std::string body = parts_.hostNetworks.withSharedNames(order.request);
+    if (body != order.request.body()) order = orchestrator::withBody(std::move(order), body);
+  }
   co_await admit(order, exchange.principal.isAdmin());
   if (exchange.seesOneNode) order.asked.policy.node = parts_.creation.ownNode();
   orchestrator::ContainerCreate::Created created =

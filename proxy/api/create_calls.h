@@ -5,6 +5,7 @@
 
 #include "ingress/balancer.h"
 #include "ingress/policy/gate.h"
+#include "overlay/host_networks.h"
 #include "proxy/api/api_context.h"
 #include "proxy/api/compose_client.h"
 #include "workloads/orchestrator/create/container_create.h"
@@ -28,6 +29,7 @@ class CreateCalls {
     CancelledStops& stops;
     bool hasOverlayNetworks;
     const overlay::NetworkDirectory& networks;
+    const overlay::HostNetworks& hostNetworks;
     policy::Gate& policyGate;
   };
   explicit CreateCalls(Parts parts) : parts_(parts) {}
