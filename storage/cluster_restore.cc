@@ -39,6 +39,7 @@ class ClusterRestore {
         co_await run_.attempt(each.first, workloads_.restoreService(idIn(each.first), each.second));
     }
     co_await workloads_.restoreContainers();
+    if (takesOver_ && !run_.wasTakenOver) warnOfOtherServices(objects);
     // Their hosts are members of the old cluster, and may have data that no backup has.
     for (const std::string& each : base::texts(run_.state, "pools"))
       run_.job.warnings.push_back(
@@ -144,6 +145,15 @@ class ClusterRestore {
     return std::ranges::any_of(site_.context.nodes.nodes(), [&](const cluster::Node& node) {
       return std::ranges::any_of(site_.context.index.of(node.id), publishes);
     });
+  }
+
+  // A practice restore of an earlier state may have created them.
+  void warnOfOtherServices(const std::map<std::string, std::string>& objects) {
+    for (const auto& [id, service] : site_.services.directory.services()) {
+      if (!objects.contains(std::string(services::serviceKind.prefix) + id))
+        run_.job.warnings.push_back("service " + service.asked.name +
+                                    " is not in the backup, and stays in this cluster");
+    }
   }
 
   // It stays read-only until the end, so that a half-restored cluster never replaces the backup.

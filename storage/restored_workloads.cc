@@ -31,6 +31,11 @@ uint64_t slotsOf(const services::Service& service) {
                   std::clamp<uint64_t>(base::parseCount(stopped).value_or(1), 1, maxSlots));
 }
 
+std::string containerSpecOf(const services::Service& service) {
+  const rapidjson::Document spec = base::parseJson(service.spec);
+  return services::textOf(base::child(base::child(spec, "TaskTemplate"), "ContainerSpec"));
+}
+
 }  // namespace
 
 base::Task<> RestoredWorkloads::restoreService(std::string id, std::string value) {
@@ -43,6 +48,11 @@ base::Task<> RestoredWorkloads::restoreService(std::string id, std::string value
   const std::string release = "run \"docker service update --constraint-rm " +
                               std::string(heldConstraint) + " " + service->asked.name + "\"";
   if (const services::Service* existing = site_.services.directory.service(id).object) {
+    if (containerSpecOf(*existing) != containerSpecOf(*service))
+      run_.job.warnings.push_back(run_.subject +
+                                  " exists, and keeps an image or a configuration that differs "
+                                  "from the backup's; to restore it, remove it or its stack "
+                                  "without the volumes, and run the command again");
     if (existing->asked.mode == services::Mode::replicated && existing->asked.replicas == 0 &&
         service->asked.replicas > 0)
       run_.job.warnings.push_back(run_.subject + " is still scaled to 0; to start it, " + scale);

@@ -266,7 +266,9 @@ def test_a_new_cluster_restores_everything(site, tmp_path, take_over):
         site.drover("config", "set", "publish_allow=0.0.0.0/0,::/0")
         assert "cluster's own workloads" in target.restore_cluster(site, key)[1]
         site.docker("service", "rm", "own")
-        target.restore_cluster(site, key, "--take-over")
+        assert "differs" not in target.restore_cluster(site, key)[1]
+        site.docker("service", "update", "--quiet", "--env-add=A=1", "web")
+        assert "service web exists, and keeps" in target.restore_cluster(site, key, "--take-over")[1]
         assert "ops@example.com" in site.drover("config", "ls")
 
 
