@@ -219,15 +219,20 @@ def firewall_findings(node):
 
 def test_doctor_notices_that_restored_rules_lack_a_network(cluster):
     one, two, _ = cluster
+    clean = inside(two, "iptables-save")
     with published_ports(cluster):
         saved = inside(two, "iptables-save")  # the next network has the same subnet
     if "MASQUERADE" not in saved:
         pytest.skip("the engine does not use iptables")
-    with published_ports(cluster):
-        assert firewall_findings(one) == []
-        inside(two, "sh", "-c", 'printf %s "$0" | iptables-restore', saved)
-        (found,) = firewall_findings(one)
-        assert (found["Status"], found["Node"]) == ("failure", two.name) and found["Message"].endswith(": app")
+    try:
+        with published_ports(cluster):
+            assert firewall_findings(one) == []
+            inside(two, "sh", "-c", 'printf %s "$0" | iptables-restore', saved)
+            (found,) = firewall_findings(one)
+            assert (found["Status"], found["Node"]) == ("failure", two.name) and found["Message"].endswith(": app")
+    finally:
+        # The rule for the first network's bridge would masquerade the containers of later tests.
+        inside(two, "sh", "-c", 'printf %s "$0" | iptables-restore', clean)
 
 
 def test_doctor_notices_a_saved_ruleset_that_cannot_load_at_boot(cluster, tmp_path):
