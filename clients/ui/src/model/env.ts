@@ -24,17 +24,22 @@ export function parseEnv(
     }
     const [, name, double, single, plain] = match;
     if (name === undefined) continue;
-    const earlier = (whole: string, used: string) =>
-      (expands(name, whole) ? entries.findLast(([each]) => each === used)?.[1] : undefined) ?? whole;
+    const earlier = (whole: string, used: string) => {
+      const known = expands(name, whole) ? entries.findLast(([each]) => each === used)?.[1] : undefined;
+      // With a colon, an empty value counts as none.
+      return known === undefined || (known === "" && whole.startsWith(`\${${used}:`)) ? whole : known;
+    };
     const value =
-      double?.replace(/\\(.)|\$\{(\w+)\}/g, (whole, letter: string | undefined, used: string) =>
-        letter === undefined ? earlier(whole, used) : (escapes[letter] ?? whole),
+      double?.replace(
+        /\\(.)|\$\{(\w+)(?::?[-?][^${}]*)?\}/g,
+        (whole, letter: string | undefined, used: string) =>
+          letter === undefined ? earlier(whole, used) : (escapes[letter] ?? whole),
       ) ??
       single ??
       plain
         ?.replace(/\s#.*/, "")
         .trim()
-        .replace(/\$\{(\w+)\}/g, earlier);
+        .replace(/\$\{(\w+)(?::?[-?][^${}]*)?\}/g, earlier);
     entries.push([name, value ?? ""]);
   }
   return Object.fromEntries(entries);

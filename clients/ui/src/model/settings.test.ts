@@ -381,3 +381,11 @@ test("a pasted .env can escape a dollar sign, and a doubled one is named", () =>
   expect(envItems('A=1\nB="pa\\$\\$ \\${A} ${A}"')).toEqual(["A=1", "B=pa$$ ${A} 1"]);
   expect(withDoubledDollar("A=a$$b\nB='a$$b'\nC=$$\nD=$", { C: "$$" })).toEqual(["A"]);
 });
+
+test("an earlier line of a pasted .env comes before a default", () => {
+  expect(envItems('A=1\nE=\nB=${A:-z}\nC="${A?x}"\nD=${E:-z}${E-z}').slice(2)).toEqual([
+    "B=1",
+    "C=1",
+    "D=${E:-z}",
+  ]);
+});
