@@ -103,7 +103,8 @@ export function domainForm(service: string, labels: Texts, routes: KnownRoutes):
       </>
     ),
     changes({ hosts = "", port = "", https = "", allow }) {
-      const host = hosts === labels[`${prefix}host`] ? hosts : hostsOf(hosts).join(",");
+      const host =
+        hosts === labels[`${prefix}host`] ? hosts : hostsOf(hosts, labels[`${prefix}host`]).join(",");
       if (host && other)
         throw new Error(
           `This workload has a route already: ${other}. Change that, because a second route would not have its passwords and other rules.`,

@@ -79,8 +79,10 @@ export function withoutScheme(item: string): string {
 }
 
 /** Accepts a pasted URL too. */
-export function hostsOf(text = ""): string[] {
+export function hostsOf(text = "", present = ""): string[] {
   return items(text).map((item) => {
+    // A name that the route has already may be a variable.
+    if (items(present).includes(item)) return item;
     const host = withoutScheme(item);
     if (!/^(\*\.)?[a-z0-9_-]+(\.[a-z0-9_-]+)*$/.test(host))
       throw new Error(`“${item}” is not a host name. Write it as www.example.com, without a port or a path.`);
