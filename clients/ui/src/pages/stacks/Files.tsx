@@ -36,7 +36,7 @@ export function review(
   const resolution = ({ images }: Texts) =>
     draft.selection ? "local" : exists && !images ? "changed" : undefined;
   // The files of a new stack are the user's own, unless a conversion has adapted them already.
-  const unedited = exists || draft.selection ? saved.Files : draft.files;
+  const unedited = exists || draft.selection ? saved.Files : { ...draft.files, ...draft.uploaded };
   const deploymentOf = (values: Texts): Deployment => ({
     stack: name,
     verb: "deploy",

@@ -49,7 +49,8 @@ export default function NewStack(): ReactElement {
   const files = project
     ? Object.fromEntries(ComposeFiles.map((each) => [each, ""]))
     : { "compose.yaml": example };
-  const [draft = { base: 0, files, variables: {} }, save] = useDraft(project && `/${project}`);
+  const [stored, save] = useDraft(project && `/${project}`);
+  const draft: Draft = stored ?? { base: 0, files, variables: {} };
   const unused = unusedFiles({ Files: draft.files, ComposeFiles, ...draft.selection });
   const formerRevision = existing?.formerRevision ?? existing?.record?.Revision ?? 0;
   const formerVariables = useRead<StackFiles>("stack", route`/drover/stacks/${name}/files`, {
@@ -69,7 +70,8 @@ export default function NewStack(): ReactElement {
     const placed = uploads
       .filter(({ paths }) => paths.length === 1)
       .map(({ paths: [path = ""], text }) => [path, text] as const);
-    save({ ...draft, files: { ...draft.files, ...Object.fromEntries(placed) } });
+    const added = Object.fromEntries(placed);
+    save({ ...draft, files: { ...draft.files, ...added }, uploaded: { ...draft.uploaded, ...added } });
     setUnplaced((earlier) => [...earlier, ...uploads.filter(({ paths }) => paths.length > 1)]);
   };
   const place = (chosen: Upload, path: string) => {
@@ -141,6 +143,11 @@ export default function NewStack(): ReactElement {
                 }}
               />
             </label>
+          )}
+          {stored && !project && source !== "Git" && (
+            <button type="button" className="button" onClick={() => save()}>
+              Discard
+            </button>
           )}
           <button className="button primary" disabled={git.isReading}>
             {git.isReading ? "Reading the repository" : "Review"}

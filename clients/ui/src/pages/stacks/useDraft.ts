@@ -10,6 +10,8 @@ export interface Draft {
   original?: Pick<StackFiles, "Files" | "Variables">;
   /** Of a conversion whose project has been removed. */
   selection?: Pick<StackFiles, "ComposeFiles" | "Profiles">;
+  /** Of a new stack, the files as they were uploaded. */
+  uploaded?: Texts;
   files: Texts;
   variables: Texts;
 }
