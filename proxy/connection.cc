@@ -144,6 +144,8 @@ void Connection::report(const RequestSummary& request) {
                        request.bytesOut);
   const base::Level level = levelOf(request, client_.fromNode);
   if (!log_.enabled(level)) return;
+  // The later lines can quote a container's output, which may have secrets.
+  const std::string reason = request.error.substr(0, request.error.find('\n'));
   base::Field fields[] = {
       {"id", nextRequestId()},
       {"client", request.client},
@@ -156,7 +158,7 @@ void Connection::report(const RequestSummary& request) {
       {"bytes_out", request.bytesOut},
       {"principal", request.principal.name},
       {"action", request.route->action},
-      {"reason", request.error}};
+      {"reason", reason}};
   const std::span<const base::Field> shown(fields, std::size(fields) - request.error.empty());
   if (isStranger_) {
     quiet_.line(level, "request", shown);

@@ -80,6 +80,7 @@ def test_an_edit_keeps_the_data_and_a_broken_one_is_undone(cluster, tmp_path):
     assert names(one) == ["web running"] and inspect(one)["Id"] == made
     assert inspect(one)["HostConfig"]["RestartPolicy"]["Name"] == "always"
     assert why.rstrip().endswith("\noops")
+    wait_until(lambda: "The log of the new one" in three.log(), what="the request's log line")
     assert [line for each in cluster for line in each.log().splitlines() if "oops" in line] == []
 
 
