@@ -143,6 +143,7 @@ test("an edit keeps the variables that came from a shell, and the choice of env 
   };
   expect(editedSource(saved, { "compose.yaml": "" })).toEqual({
     Files: { "compose.yaml": "" },
+    Unedited: { "compose.yaml": "" },
     BinaryFiles: {},
     ComposeFiles: [],
     Profiles: [],
