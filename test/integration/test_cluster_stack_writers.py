@@ -45,6 +45,7 @@ def compose(node, directory, name, *words):
                                                  ("/run/habit:/data", "other", "directory /run/habit"),
                                                  (f"data:{DATABASE}", "other", "volume data-"),
                                                  ("./data:/data", "habit", "volume habit_dir-data")])
+@pytest.mark.current_docker  # Compose 2.26 stops earlier, at the labels of the stack's network
 def test_compose_is_refused_beside_a_stack(one, tmp_path, mount, name, shared):
     deploy(one, "habit", cwd=project(tmp_path, mount))
     error = compose(one, tmp_path, name, "up", "--detach")
@@ -66,6 +67,7 @@ def test_a_stopped_container_that_returns_at_a_reboot_counts(one, tmp_path):
     assert "other uses volume data-" in deploy(one, "habit", cwd=tmp_path, status=1)[1]
 
 
+@pytest.mark.current_docker  # Compose 2.26 does not use the stack's network
 def test_compose_may_take_over_only_after_a_failed_stack_is_stopped(one, tmp_path):
     typo = {"placement": {"constraints": ["node.labels.tpyo==1"]}, "labels": {"io.drover.update.deadline": "2s"}}
     deploy(one, "again", cwd=project(tmp_path, "data:/data", deploy=typo), status=1)
