@@ -62,12 +62,11 @@ def test_a_deploy_of_an_older_file_does_not_undo_an_edit_in_the_web_ui(cluster, 
     node.docker("service", "update", "--quiet", "--env-add=DEBUG=1", "shop_web")
     refusal = deploy(node, "shop", cwd=tmp_path, status=1)[1]
     assert "undo manual changes" in refusal and "undo an edit in the web UI" in refusal
-    node.docker("service", "update", "--quiet", "--env-rm=DEBUG", "shop_web")
     assert "it has compose.yaml" in plugin.run(node, "stack", "export", "shop", "--file=typo", status=1)[1]
     stored = plugin.run(node, "stack", "export", "shop", "--file=compose.yaml")[0]
     assert stored == edited
 
-    write(tmp_path, {"compose.yaml": stored.replace("sleep 1d", "sleep 2d")})
+    write(tmp_path, {"compose.yaml": stored.replace("$TAG]", "$TAG, DEBUG=1]")})
     deploy(node, "shop", cwd=tmp_path)
     write(tmp_path, {"compose.yaml": own, ".env": "TAG=3\n"})
     assert "TAG in .env has no effect" in deploy(node, "shop", cwd=tmp_path)[1]
