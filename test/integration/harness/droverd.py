@@ -144,7 +144,10 @@ class Droverd:
     def log_records(self, start=0):
         """The JSON log from byte `start` on, one dict a line; a line still being written is left out."""
         with open(self.log_path, "rb") as file:
-            file.seek(start)
+            if start:
+                # An offset that was taken during a write can be inside a line.
+                file.seek(start - 1)
+                file.readline()
             lines = file.read().split(b"\n")[:-1]
         return [json.loads(line) for line in lines]
 
