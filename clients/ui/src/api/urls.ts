@@ -2,10 +2,10 @@
 
 import { declaredUrls, requirePathsServedByNew } from "../model/domainPaths";
 import { serviceLabel } from "../model/states";
-import { ApiError, get } from "./client";
+import { get } from "./client";
 import type { Balancer } from "./drover";
 import { useContainers, useRoutes, useServices } from "./queries";
-import type { Container, Service, Texts } from "./types";
+import type { Container, Info, Service, Texts } from "./types";
 
 /** It includes the routes of stopped workloads, but not a removed route that only an ended task still has. */
 function clusterUrls(services: Service[] = [], containers: Container[] = [], balancer?: Balancer): string[] {
@@ -25,11 +25,9 @@ export function useClusterUrls(): string[] {
 
 /** Throws if a new workload with these labels would take over a path of another route. */
 export async function requireFreePaths(labels: Texts): Promise<void> {
-  const services = await get<Service[]>("/services").catch((error: unknown) => {
-    // A host outside a cluster serves no routes.
-    if (!(error instanceof ApiError) || error.status !== 503) throw error;
-  });
-  if (!services) return;
+  // A host outside a cluster serves no routes.
+  if ((await get<Info>("/info")).Swarm.LocalNodeState !== "active") return;
+  const services = await get<Service[]>("/services");
   const containers = await get<Container[]>("/containers/json", { query: { all: 1 } });
   requirePathsServedByNew(labels, clusterUrls(services, containers, await get<Balancer>("/drover/balance")));
 }
