@@ -20,6 +20,8 @@ interface Conversion {
   /** Those of that revision, which a deployment would inherit. */
   formerVariables?: Texts;
   files: Texts;
+  /** The files before the user has typed in them. */
+  uploaded?: Texts;
   variables: Texts;
   /** Gets the adapted files before the containers are removed, from which they were derived. */
   keep: (files: Texts, selection: Pick<StackFiles, "ComposeFiles" | "Profiles">) => void;
@@ -56,6 +58,7 @@ export function convertProject(conversion: Conversion): Action {
     formerRevision = 0,
     formerVariables = {},
     files,
+    uploaded,
     variables,
     keep,
     onDone,
@@ -78,7 +81,10 @@ export function convertProject(conversion: Conversion): Action {
       query: { "resolve-image": "local" },
       planQuery: { "without-project": 1 },
       body: {
-        ...editedSource({ ...noFiles, ComposeFiles: source.ComposeFiles, Profiles }, source.Files, files),
+        ...editedSource({ ...noFiles, ComposeFiles: source.ComposeFiles, Profiles }, source.Files, {
+          ...files,
+          ...uploaded,
+        }),
         Variables: variableChanges(formerVariables, variables),
         Message: "Converted from a Compose project",
       },
