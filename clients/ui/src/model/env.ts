@@ -3,6 +3,8 @@
 import type { Texts } from "../api/types";
 
 const escapes: Texts = { n: "\n", r: "\r", t: "\t", '"': '"', "\\": "\\", $: "$" };
+const variable = /\$\{(\w+)(?::?[-?][^${}]*)?\}/g;
+const escapeOrVariable = new RegExp(`\\\\(.)|${variable.source}`, "g");
 
 /** Where `expands` allows it, ${NAME} becomes the value of an earlier line, if there is one. */
 export function parseEnv(
@@ -30,16 +32,11 @@ export function parseEnv(
       return known === undefined || (known === "" && whole.startsWith(`\${${used}:`)) ? whole : known;
     };
     const value =
-      double?.replace(
-        /\\(.)|\$\{(\w+)(?::?[-?][^${}]*)?\}/g,
-        (whole, letter: string | undefined, used: string) =>
-          letter === undefined ? earlier(whole, used) : (escapes[letter] ?? whole),
+      double?.replace(escapeOrVariable, (whole, letter: string | undefined, used: string) =>
+        letter === undefined ? earlier(whole, used) : (escapes[letter] ?? whole),
       ) ??
       single ??
-      plain
-        ?.replace(/\s#.*/, "")
-        .trim()
-        .replace(/\$\{(\w+)(?::?[-?][^${}]*)?\}/g, earlier);
+      plain?.replace(/\s#.*/, "").trim().replace(variable, earlier);
     entries.push([name, value ?? ""]);
   }
   return Object.fromEntries(entries);
