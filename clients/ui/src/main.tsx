@@ -21,7 +21,8 @@ import "./styles/views.css";
 const Invitation = lazy(() => import("./pages/signin/Invitation"));
 const Login = lazy(() => import("./pages/signin/Login"));
 
-// Milliseconds. If the list arrives within them, the page is rendered once, and not first with placeholders.
+// How long the first render waits for the list of containers, in milliseconds. A list that arrives in
+// time saves a render with placeholders.
 const listWait = 100;
 
 function render(page: ReactNode): void {

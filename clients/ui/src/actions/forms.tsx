@@ -145,7 +145,8 @@ export function variablesForm(variables: Texts): Form {
     preview: ({ text = "" }) =>
       withDoubledDollar(text, variables).map((name) => (
         <Warning key={name}>
-          {name} keeps both dollar signs of $$. If that stands for one, as in Compose, write one.
+          The value of {name} contains $$, and the container will get both dollar signs. Write a single $ if
+          you mean one.
         </Warning>
       )),
     changes: ({ text = "" }) => variableChanges(variables, editedEnv(text, variables)),
