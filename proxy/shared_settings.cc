@@ -1,12 +1,12 @@
 #include "proxy/shared_settings.h"
 
-#include <re2/re2.h>
-
 #include <algorithm>
 #include <set>
 
+#include "access/auth/settings.h"
 #include "base/api_error.h"
 #include "base/json.h"
+#include "proxy/listen_url.h"
 
 namespace proxy {
 namespace {
@@ -87,14 +87,18 @@ std::vector<RestoredSettings> settingsToRestore(const storage::SettingsRestore& 
 }
 
 bool keepsFormerWebPort(const api::TextMap& before, const api::TextMap& after) {
-  const auto portIn = [](const api::TextMap& values, const char* name) {
-    const std::string value = values.contains(name) ? values.at(name) : "";
-    std::string port;
-    RE2::PartialMatch(value, R"(:(\d+)/?$)", &port);
-    return port.empty() && value.starts_with("https://") ? "443" : port;
+  const auto listenPort = [](const api::TextMap& values) {
+    Address address;
+    const auto found = values.find("web_listen");
+    return found != values.end() && decode(found->second, address).empty() ? address.port : 0;
   };
-  const std::string former = portIn(before, "web_listen"), now = portIn(after, "web_listen");
-  return !former.empty() && !now.empty() && now != former && portIn(after, "web_url") == former;
+  const int former = listenPort(before), now = listenPort(after);
+  const auto url = after.find("web_url");
+  if (former == 0 || now == 0 || now == former || url == after.end()) return false;
+  std::string origin = url->second;
+  if (origin.ends_with('/')) origin.pop_back();
+  const bool hasDefaultPort = !origin.empty() && origin.ends_with(auth::hostOfOrigin(origin));
+  return hasDefaultPort ? former == 443 : origin.ends_with(":" + std::to_string(former));
 }
 
 bool canLockOut(const api::TextMap& before, const api::TextMap& after) {

@@ -53,10 +53,10 @@ Test(shared_settings, a_second_restore_reports_nothing_that_is_equal) {
 
 Test(shared_settings, a_web_url_that_stays_on_the_former_port_is_noticed) {
   const auto isLeftBehind = [](const char* listen, const char* url) {
-    return proxy::keepsFormerWebPort({{"web_listen", ":8443"}},
+    return proxy::keepsFormerWebPort({{"web_listen", "0.0.0.0:8443"}},
                                      {{"web_listen", listen}, {"web_url", url}});
   };
   cr_expect(isLeftBehind("0.0.0.0:9444", "https://ui.example:8443/"));
   cr_expect_not(isLeftBehind("0.0.0.0:8443", "https://ui.example:8443/"));
-  cr_expect_not(isLeftBehind(":9444", "https://ui.example"));
+  cr_expect_not(isLeftBehind("0.0.0.0:9444", "https://ui.example"));
 }
