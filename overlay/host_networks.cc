@@ -66,16 +66,18 @@ ListedIds HostNetworks::listedIds() const {
 }
 
 std::string HostNetworks::withSharedNames(const docker::CreateRequest& request) const {
-  std::string body = request.body();
-  const std::vector<std::string> asked = request.networks();
+  docker::CreateRequest named = request;
   for (const auto& [omitted, listed] : listedIds()) {
-    if (std::ranges::count(asked, listed.id) == 0) continue;
-    const std::string from = docker::jsonString(listed.id),
-                      to = docker::jsonString(names_.at(omitted));
-    for (size_t at = body.find(from); at != body.npos; at = body.find(from, at + to.size()))
-      body.replace(at, from.size(), to);
+    const std::string& name = names_.at(omitted);
+    if (named.networkMode() == listed.id) named.setNetworkMode(name);
+    docker::CreateRequest::Endpoints endpoints = named.endpoints();
+    const auto found =
+        std::ranges::find(endpoints, listed.id, [](const auto& each) { return each.first; });
+    if (found == endpoints.end()) continue;
+    found->first = name;
+    named.setEndpoints(endpoints);
   }
-  return body;
+  return named.body();
 }
 
 void HostNetworks::addListedIds(const std::string& name, const Owners& owners,
