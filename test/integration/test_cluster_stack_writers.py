@@ -40,12 +40,14 @@ def compose(node, directory, name, *words):
     return done.stderr.decode() if done.returncode else ""
 
 
-@pytest.mark.parametrize("mount, name, shared", [("/run/habit:/data", "habit", "directory /run/habit"),
-                                                 (f"/run/habit/:{DATABASE}", "other", "directory /run/habit"),
-                                                 ("/run/habit:/data", "other", "directory /run/habit"),
-                                                 (f"data:{DATABASE}", "other", "volume data-"),
-                                                 ("./data:/data", "habit", "volume habit_dir-data")])
-@pytest.mark.current_docker  # Compose 2.26 stops earlier, at the labels of the stack's network
+# Under the stack's own name, Compose 2.26 stops earlier, at the labels of the stack's network.
+@pytest.mark.parametrize("mount, name, shared", [
+    pytest.param("/run/habit:/data", "habit", "directory /run/habit", marks=pytest.mark.current_docker),
+    (f"/run/habit/:{DATABASE}", "other", "directory /run/habit"),
+    ("/run/habit:/data", "other", "directory /run/habit"),
+    (f"data:{DATABASE}", "other", "volume data-"),
+    pytest.param("./data:/data", "habit", "volume habit_dir-data", marks=pytest.mark.current_docker),
+])
 def test_compose_is_refused_beside_a_stack(one, tmp_path, mount, name, shared):
     deploy(one, "habit", cwd=project(tmp_path, mount))
     error = compose(one, tmp_path, name, "up", "--detach")
