@@ -118,6 +118,10 @@ Module::Module(catalog::Context& context, overlay::Module& overlay, const Balanc
                 [this](const std::string& name) { return orders.orders().contains(name); },
                 [this] { return faults.ofOtherNode(); },
                 std::bind_front(isPrivileged, std::cref(c.restrictions)), options.webHost}),
+      starting(c,
+               [this, directory = stateDir + "/balance"] {
+                 return balancer.hasEntries() && !isHaproxyRunning(directory);
+               }),
       takeover(c, balancer),
       withdrawal(
           {c, c.nodeClient, c.causality, c.index, c.publisher, [this] { return settled(); },
@@ -134,6 +138,7 @@ Module::Module(catalog::Context& context, overlay::Module& overlay, const Balanc
   balancer.onReconciled([this] {
     orders.wantedChanged();
     takeover.planChanged();
+    starting.markStarted();
     faults.publish(balancer.done().servesEarlierPlan ? balancer.done().fault : "");
   });
   if (overlay.isOn) c.local.beforeStops(std::bind_front(&Withdrawal::withdraw, &withdrawal));

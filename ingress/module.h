@@ -11,6 +11,7 @@
 #include "ingress/ports/loopback_relay.h"
 #include "ingress/ports/port_service.h"
 #include "ingress/proxy_takeover.h"
+#include "ingress/starting_balancers.h"
 #include "ingress/tls/certificate_orders.h"
 #include "ingress/withdrawal.h"
 #include "overlay/module.h"
@@ -47,6 +48,7 @@ struct Module {
   CertificateOrders orders;
   BalancerFaults faults;
   Balancer balancer;
+  StartingBalancers starting;
   ProxyTakeover takeover;
   Withdrawal withdrawal;
 };

@@ -453,6 +453,10 @@ HaproxyDone carryOutOrder(HaproxyOrder order, HaproxyDone before) {
 
 }  // namespace
 
+bool isHaproxyRunning(const std::string& directory) {
+  return isHaproxyListening(Files(directory).socket);
+}
+
 std::string haproxyStatistics(const std::string& directory) {
   const Files files(directory);
   const std::optional<std::string> listed = askHaproxy(files.socket, showBackends);

@@ -70,6 +70,7 @@ struct HaproxyDone {
 // Carries out an order. With no port to listen on HAProxy is ended.
 using HaproxyControl = std::function<HaproxyDone(HaproxyOrder order, HaproxyDone before)>;
 HaproxyControl hostHaproxy();
+bool isHaproxyRunning(const std::string& directory);
 // Returns its counters in the form of "show stat", by route ID; empty if it does not run.
 std::string haproxyStatistics(const std::string& directory);
 // Returns the servers that fail the health checks of their routes.

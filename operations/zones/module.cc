@@ -15,7 +15,7 @@ struct Module::Parts {
         client(c.loop, providers.programs),
         challenges(c.loop, c.store, client),
         reports(c, services.events, providers),
-        controller(c, ingress.balancer, services.directory, providers, client),
+        controller(c, ingress, services.directory, providers, client),
         routes(c, providers.programs, controller) {}
 
   catalog::ObjectStore& store;

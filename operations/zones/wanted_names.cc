@@ -51,7 +51,7 @@ bool asksForNames(const catalog::ContainerFacts& container) {
 
 class Collector {
  public:
-  Collector(const Zones& zones, const catalog::Context& c, const ingress::Balancer& balancer)
+  Collector(const Zones& zones, const catalog::Context& c, const ingress::Module& ingress)
       : zones_(zones) {
     const std::vector<cluster::Node> nodes = c.nodes.nodes();
     for (const cluster::NodeView& view : c.nodes.nodeViews()) {
@@ -60,7 +60,8 @@ class Collector {
       if (view.self) environment_ = cluster::environmentOf(view.record.labels);
       const Addresses& addresses = ofNode_[view.id] = publicAddresses(*node, view.record);
       ofMesh_.insert(addresses.begin(), addresses.end());
-      if (balancer.opensEntriesWith(view.record.labels))
+      if (ingress.balancer.opensEntriesWith(view.record.labels) &&
+          !ingress.starting.contains(view.id))
         ofBalancer_.insert(addresses.begin(), addresses.end());
     }
   }
@@ -156,11 +157,11 @@ const Zone* zoneOf(const Zones& zones, std::string_view name) {
 }
 
 std::map<std::string, WantedNames> wantedNames(const Zones& zones, const catalog::Context& c,
-                                               const ingress::Balancer& balancer,
+                                               const ingress::Module& ingress,
                                                const services::ServiceDirectory& directory) {
-  Collector collector(zones, c, balancer);
+  Collector collector(zones, c, ingress);
   for (const auto& [id, service] : directory.services()) collector.addService(service);
-  const ingress::AllServed& served = balancer.containers();
+  const ingress::AllServed& served = ingress.balancer.containers();
   for (const cluster::Node& node : c.nodes.nodes()) {
     for (const auto& [id, entry] : c.index.of(node.id)) {
       const auto routes = served.find(entry->first);

@@ -3,7 +3,7 @@
 // Collects the names that routes and labels ask for, with the addresses of their nodes.
 
 #include "cluster/catalog/context.h"
-#include "ingress/balancer.h"
+#include "ingress/module.h"
 #include "operations/zones/plan.h"
 #include "workloads/services/store/service_directory.h"
 
@@ -16,7 +16,7 @@ const Zone* zoneOf(const Zones& zones, std::string_view name);
 
 // Returns the names of each zone, by its ID.
 std::map<std::string, WantedNames> wantedNames(const Zones& zones, const catalog::Context& c,
-                                               const ingress::Balancer& balancer,
+                                               const ingress::Module& ingress,
                                                const services::ServiceDirectory& directory);
 
 }  // namespace zones

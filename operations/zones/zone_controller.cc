@@ -25,11 +25,11 @@ std::set<std::string> namesToList(const WantedNames& wanted, const ZoneStatus& s
 
 }  // namespace
 
-ZoneController::ZoneController(catalog::Context& c, const ingress::Balancer& balancer,
+ZoneController::ZoneController(catalog::Context& c, ingress::Module& ingress,
                                services::ServiceDirectory& directory, providers::Module& providers,
                                ZoneClient& client)
     : c_(c),
-      balancer_(balancer),
+      ingress_(ingress),
       directory_(directory),
       providers_(providers),
       client_(client),
@@ -43,6 +43,7 @@ ZoneController::ZoneController(catalog::Context& c, const ingress::Balancer& bal
   c.store.watch(statusKind, wakeIfUsed);
   c.feed.on(catalog::containerKind, {wakeIfUsed, wakeIfUsed});
   c.feed.on(ingress::exposureKind, {wakeIfUsed, wakeIfUsed});
+  ingress.starting.onChange(wakeIfUsed);
   directory.onChange(wakeIfUsed);
 }
 
@@ -59,7 +60,7 @@ bool ZoneController::mayAct() const {
 base::Task<std::vector<NameEntry>> ZoneController::preview(Zone zone) {
   Zones zones = c_.store.list(zoneKind);
   zones[zone.id] = zone;
-  const WantedNames wanted = wantedNames(zones, c_, balancer_, directory_)[zone.id];
+  const WantedNames wanted = wantedNames(zones, c_, ingress_, directory_)[zone.id];
   std::set<std::string> names = namesToList(wanted, {});
   names.insert(zone.name);
   const Listing listing = co_await client_.list(zone, std::move(names));
@@ -72,7 +73,7 @@ void ZoneController::reconcile() {
   const Zones zones = c_.store.list(zoneKind);
   std::erase_if(progress_, [&zones](const auto& each) { return !zones.contains(each.first); });
   if (zones.empty() || !mayAct()) return;
-  std::map<std::string, WantedNames> wanted = wantedNames(zones, c_, balancer_, directory_);
+  std::map<std::string, WantedNames> wanted = wantedNames(zones, c_, ingress_, directory_);
   for (const auto& [id, zone] : zones) {
     std::shared_ptr<Progress>& progress = progress_[id];
     if (!progress) progress = std::make_shared<Progress>();

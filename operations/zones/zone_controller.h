@@ -14,7 +14,7 @@ namespace zones {
 class ZoneController {
  public:
   // All must outlive it.
-  ZoneController(catalog::Context& c, const ingress::Balancer& balancer,
+  ZoneController(catalog::Context& c, ingress::Module& ingress,
                  services::ServiceDirectory& directory, providers::Module& providers,
                  ZoneClient& client);
 
@@ -48,7 +48,7 @@ class ZoneController {
   base::Task<> report(const Zone& zone, const ZoneStatus& status);
 
   catalog::Context& c_;
-  const ingress::Balancer& balancer_;
+  const ingress::Module& ingress_;
   const services::ServiceDirectory& directory_;
   providers::Module& providers_;
   ZoneClient& client_;

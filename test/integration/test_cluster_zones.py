@@ -2,6 +2,7 @@
 
 import json
 import os
+import shutil
 import signal
 import subprocess
 
@@ -12,7 +13,7 @@ from harness.engine import wait_until
 from harness.knot import Knot
 from harness.plugin import drover, error, rows, run
 from harness.providers import provider_dir
-from test_cluster_balance import ENTRIES, serve
+from test_cluster_balance import ENTRIES, answering, serve
 from test_cluster_balance_settings import RULES, make_certificate, shown
 
 ZONE = "example.test"
@@ -28,6 +29,10 @@ elif "hang" in request["Options"]:
     time.sleep(600)
 else:
     sys.exit("denied for " + request["Secret"])
+"""
+HELD_HAPROXY = """#!/bin/sh
+[ "$1" = -v ] || until [ -e {gate} ]; do sleep 0.1; done
+exec {haproxy} "$@"
 """
 
 
@@ -221,6 +226,34 @@ def test_a_leader_that_returns_is_published_again(cluster, knot, zone):
     await_values(knot, name, addresses(cluster))
     await_agreement(cluster, 60)
     absent.docker("service", "rm", "back")
+
+
+def test_a_node_is_published_only_when_its_load_balancer_listens(cluster, knot, zone, workdir, monkeypatch):
+    leader, second, late = sorted(cluster, key=lambda each: each.id())
+    name = f"late.{ZONE}"
+    serve(leader, leader, "late", {"traefik.http.routers.late.rule": f"Host(`{name}`)"})
+    await_values(knot, name, addresses(cluster))
+    lose(late, [leader])
+    late.end_haproxy()
+    await_values(knot, name, addresses([leader, second]))
+
+    programs, gate = workdir / "held-programs", workdir / "haproxy-may-start"
+    programs.mkdir()
+    (programs / "haproxy").write_text(HELD_HAPROXY.format(gate=gate, haproxy=shutil.which("haproxy")))
+    (programs / "haproxy").chmod(0o755)
+    monkeypatch.setenv("PATH", str(programs), prepend=":")
+    late.start()
+    try:
+        await_agreement(cluster, 60)
+        # This name shows that the leader has updated the zone since the node's return.
+        labeled(leader, late, "witness", f"witness.{ZONE}")
+        await_values(knot, f"witness.{ZONE}", addresses([late]))
+        assert knot.values(name) == sorted(addresses([leader, second]))
+    finally:
+        gate.touch()
+    await_values(knot, name, addresses(cluster))
+    assert answering(late, name)
+    leader.docker("rm", "--force", "late", "witness")
 
 
 def test_drained_and_dead_nodes_are_withdrawn(cluster, knot, zone):
