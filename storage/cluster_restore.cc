@@ -57,8 +57,13 @@ class ClusterRestore {
     if (takesOver_ && !run_.wasTakenOver) co_await takeOver();
     if (takesOver_ && volumes_.isAnyWaiting())
       run_.job.warnings.push_back(
-          "the new cluster now saves its own state; to restore the rest later, pass --at " +
-          base::timeText(std::max(savedAtMs_, std::min(run_.notAfterMs, startedAtMs_)) / 1000));
+          "the new cluster now saves its own state; to restore the rest later, pass " +
+          run_.atOption);
+    if (workloads_.hasUnstoredService())
+      throw base::ApiError(409,
+                           "a service was not restored; see the warnings. To get back one that "
+                           "this cluster has removed, restore into a new cluster with " +
+                               run_.atOption);
     run_.job.result = "Restored " + counted(volumes_.count(), "volume") + ", " +
                       counted(workloads_.serviceCount(), "service") + " and " +
                       counted(workloads_.containerCount(), "container") + ".";
@@ -78,7 +83,8 @@ class ClusterRestore {
     const std::string earliest = base::timeText(states.front().timeMs / 1000);
     std::erase_if(states, [this](const SavedState& each) { return each.timeMs > run_.notAfterMs; });
     if (states.empty()) throw base::ApiError(404, "the earliest saved state is from " + earliest);
-    savedAtMs_ = states.back().timeMs;
+    const int64_t atMs = std::max(states.back().timeMs, std::min(run_.notAfterMs, startedAtMs_));
+    run_.atOption = "--at " + base::timeText(atMs / 1000);
     const std::string text = co_await repository.loadFile(states.back().resticId, clusterFile);
     run_.state = base::parseJson(text);
     if (base::number(run_.state, "version") != clusterFileVersion)
@@ -216,7 +222,7 @@ class ClusterRestore {
           throw std::runtime_error("its name is in use");
       }
     }
-    co_await site_.context.store.create(kind, id, value);
+    co_await createRestored(site_.context.store, kind, id, value);
   }
 
   base::Task<> restoreNetwork(std::string id, std::string value) {
@@ -233,7 +239,7 @@ class ClusterRestore {
     network->fixed.clear();
     network->virtualIps.clear();
     network->hostIps.clear();
-    co_await site_.context.store.create(overlay::networkKind, id, *network);
+    co_await createRestored(site_.context.store, overlay::networkKind, id, *network);
   }
 
   Site& site_;
@@ -242,7 +248,6 @@ class ClusterRestore {
   RestoreRun run_;
   RestoredVolumes volumes_;
   RestoredWorkloads workloads_;
-  int64_t savedAtMs_ = 0;
   // Times have whole seconds, and this one must be before the first state of the new cluster.
   const int64_t startedAtMs_ = base::unixTime<milliseconds>() - 1000;
 };

@@ -5,6 +5,7 @@
 #include "base/size.h"
 #include "base/url.h"
 #include "storage/jobs/followers.h"
+#include "storage/worker/waiting.h"
 #include "workloads/services/spec/spec_json.h"
 
 namespace storage {
@@ -49,10 +50,11 @@ base::Task<> RestoredWorkloads::restoreService(std::string id, std::string value
                               std::string(heldConstraint) + " " + service->asked.name + "\"";
   if (const services::Service* existing = site_.services.directory.service(id).object) {
     if (containerSpecOf(*existing) != containerSpecOf(*service))
-      run_.job.warnings.push_back(run_.subject +
-                                  " exists, and keeps an image or a configuration that differs "
-                                  "from the backup's; to restore it, remove it or its stack "
-                                  "without the volumes, and run the command again");
+      run_.job.warnings.push_back(
+          run_.subject +
+          " exists, and keeps an image or a configuration that differs "
+          "from the backup's; update it, or restore into a new cluster with " +
+          run_.atOption);
     if (existing->asked.mode == services::Mode::replicated && existing->asked.replicas == 0 &&
         service->asked.replicas > 0)
       run_.job.warnings.push_back(run_.subject + " is still scaled to 0; to start it, " + scale);
@@ -104,7 +106,12 @@ base::Task<> RestoredWorkloads::restoreService(std::string id, std::string value
   } else if (services::isJob(service->asked.mode) && !service->isCompleted) {
     throw std::runtime_error("it is a job, which would run again");
   }
-  co_await site_.context.store.create(services::serviceKind, id, *service);
+  const std::string error =
+      co_await errorOf(createRestored(site_.context.store, services::serviceKind, id, *service));
+  if (!error.empty()) {
+    hasUnstoredService_ = true;
+    throw std::runtime_error(error);
+  }
   services_++;
 }
 

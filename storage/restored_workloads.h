@@ -18,6 +18,7 @@ class RestoredWorkloads {
   base::Task<> restoreContainers();
 
   size_t serviceCount() const { return services_; }
+  bool hasUnstoredService() const { return hasUnstoredService_; }
   size_t containerCount() const { return containers_.size(); }
 
  private:
@@ -29,6 +30,7 @@ class RestoredWorkloads {
   RestoredVolumes& volumes_;
   std::map<std::string, std::string> containers_;  // new IDs, by old ID
   size_t services_ = 0;
+  bool hasUnstoredService_ = false;
 };
 
 }  // namespace storage

@@ -1,6 +1,7 @@
 """Backups to each kind of target, targets that fail, and the restore of a whole cluster."""
 
 import json
+import re
 import subprocess
 import time
 from types import SimpleNamespace
@@ -268,8 +269,13 @@ def test_a_new_cluster_restores_everything(site, tmp_path, take_over):
         site.docker("service", "rm", "own")
         assert "differs" not in target.restore_cluster(site, key)[1]
         site.docker("service", "update", "--quiet", "--env-add=A=1", "web")
-        assert "service web exists, and keeps" in target.restore_cluster(site, key, "--take-over")[1]
+        _, warnings = target.restore_cluster(site, key, "--take-over")
+        assert "service web exists, and keeps" in warnings
         assert "ops@example.com" in site.drover("config", "ls")
+        at = re.search(r"new cluster with --at (\S+)", warnings)[1]
+        site.docker("service", "rm", "web")
+        _, warnings = target.restore_cluster(site, key, "--at", at, status=1)
+        assert "service web was not restored: it was removed in this cluster" in warnings
 
 
 def test_a_new_cluster_restores_users_before_the_workloads_of_their_environment(site, tmp_path):
