@@ -160,3 +160,16 @@ def test_an_edit_changes_exactly_what_it_names(cluster, tmp_path):
     assert "an empty volume at /data" in error(one, "container", "recreate", "web", *dropping)
     for memory in (2**26, 2**28):
         drover(one, "container", "recreate", "web", *patch(tmp_path, {"HostConfig": {"Memory": memory}}))
+
+
+def test_an_edit_keeps_a_route_on_a_port_that_responds(one, tmp_path):
+    one.docker("run", "-d", "--init", "--name=web", "--publish=8140:3000", "--label=io.drover.lb.web.host=web.test",
+               "--label=io.drover.update.deadline=6s", "busybox", "httpd", "-f", "-p", "3000")
+    old = inspect(one)["Id"]
+    ssh = patch(tmp_path, {"HostConfig": {"PortBindings": {"22/tcp": [{"HostPort": "2222"}]}}})
+    assert "would move from port 3000 to port 22" in error(one, "container", "recreate", "web", *ssh)
+    typo = "--label-add", "io.drover.lb.web.port=3001"
+    assert "no connections on port 3001" in error(one, "container", "recreate", "web", *typo)
+    assert inspect(one)["Id"] == old
+    drover(one, "container", "recreate", "web", "--label-add", "io.drover.lb.web.port=3000", *ssh)
+    assert "22/tcp" in inspect(one)["HostConfig"]["PortBindings"]

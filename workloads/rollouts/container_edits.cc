@@ -150,6 +150,9 @@ base::Task<ContainerEdits::Edit> ContainerEdits::prepare(std::string container,
   if (edit.spec.size() > catalog::maxSpecSize)
     throw base::ApiError(400, "the container's configuration would be larger than 64 KiB");
   const bool namesImage = edit.pulls || base::member(changes, "Image");
+  // The ports of another image are not known yet.
+  if (const std::string why = namesImage ? "" : whyRouteMoves(spec, edit.spec); !why.empty())
+    throw base::ApiError(409, why);
   // The containerd store forgets an image when a build replaces its tag.
   if (!namesImage && !image.done)
     throw base::ApiError(409,

@@ -40,11 +40,9 @@ std::vector<labels::RoutedService> routedServicesOf(const labels::RouteSource& s
   }
 }
 
-base::Task<UsedPorts> probePorts(base::Loop& loop, std::string id, std::string inspection) {
+UsedPorts usedPorts(const std::string& id, const std::string& inspection) {
   const std::string spec = catalog::specOf(id, inspection).value_or("{}");
-  const std::string address = docker::addressOf(inspection).address;
   UsedPorts ports;
-  if (address.empty()) co_return ports;
   if (const std::optional<ingress::Exposure> exposure = ingress::exposureOf(spec)) {
     for (const uint16_t each : ingress::portsOf(*exposure)) ports.push_back({each, "route"});
     for (const labels::RoutedService& each : routedServicesOf(exposure->source)) {
@@ -56,6 +54,14 @@ base::Task<UsedPorts> probePorts(base::Loop& loop, std::string id, std::string i
       ports.push_back(
           {static_cast<uint16_t>(std::strtoul(each.port.c_str(), nullptr, 10)), each.hostPort});
   }
+  return ports;
+}
+
+// Returns none for a container without an address.
+base::Task<UsedPorts> probePorts(base::Loop& loop, std::string id, std::string inspection) {
+  const std::string address = docker::addressOf(inspection).address;
+  if (address.empty()) co_return UsedPorts();
+  UsedPorts ports = usedPorts(id, inspection);
   std::set<ingress::ProbeTarget> targets;
   for (const UsedPort& each : ports) targets.insert({id, address, each.number});
   if (targets.empty()) co_return ports;
@@ -69,7 +75,8 @@ base::Task<UsedPorts> probePorts(base::Loop& loop, std::string id, std::string i
 }
 
 // A published port may be unused, as that of a debugger is. A predecessor that was stopped is
-// assumed to have used one. Returns 0 if no port is missing.
+// assumed to have used one, and each port that another number replaces. Returns 0 if no port is
+// missing.
 uint16_t missingPort(const UsedPorts& own, const UsedPorts& before, bool isStopped) {
   const auto has = [](const UsedPorts& all, const UsedPort& port) {
     return std::ranges::any_of(all, [&port](const UsedPort& each) {
@@ -80,7 +87,7 @@ uint16_t missingPort(const UsedPorts& own, const UsedPorts& before, bool isStopp
     const auto hasServed = [&](const UsedPort& each) {
       const bool isReplaced =
           !each.use.empty() && each.use == port.use && !has(own, each) && !has(before, port);
-      return each.isOpen && (each.number == port.number || isReplaced);
+      return isReplaced ? each.isOpen || isStopped : each.isOpen && each.number == port.number;
     };
     if (!port.isOpen && std::ranges::any_of(before, hasServed)) return port.number;
   }
@@ -170,10 +177,11 @@ base::Task<Readiness> checkReadiness(catalog::Context& c, const ingress::Balance
   } else if (!health.empty() || age >= steadyWithoutCheck) {
     // A check inside the container also passes if the server listens only on its loopback address.
     const catalog::NodeReply earlier = co_await c.nodeClient.inspect(here, predecessor);
-    const UsedPorts before = co_await probePorts(c.loop, predecessor, earlier.body);
-    const UsedPorts now = co_await probePorts(c.loop, container, found.body);
     const bool isStopped =
         !base::isTrue(base::child(base::parseJson(earlier.body), "State"), "Running");
+    UsedPorts before = usedPorts(predecessor, earlier.body);
+    if (!isStopped) before = co_await probePorts(c.loop, predecessor, earlier.body);
+    const UsedPorts now = co_await probePorts(c.loop, container, found.body);
     const uint16_t port = missingPort(now, before, isStopped);
     const std::string taken = co_await portOfHostProgram(c, container);
     if (!taken.empty())
