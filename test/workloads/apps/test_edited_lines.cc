@@ -40,6 +40,12 @@ Test(edited_lines, a_removed_line_stays_removed_across_later_edits) {
   cr_expect_eq(undoneBy(stored, uneditedFile + hostLines), "restore line 4 of compose.yaml");
 }
 
+Test(edited_lines, a_byte_order_mark_does_not_count) {
+  const std::string closed = "services:\n  web:\n    image: app:1\n";
+  const apps::Source edited = afterEdit(sourceWithFile(uneditedFile), closed);
+  cr_expect_eq(undoneBy(edited, "\xEF\xBB\xBF" + uneditedFile), "restore line 4 of compose.yaml");
+}
+
 Test(edited_lines, an_edit_that_was_taken_back_leaves_nothing) {
   const apps::Source edited = afterEdit(sourceWithFile(uneditedFile), uneditedFile + hostLines);
   cr_expect(afterEdit(edited, uneditedFile).uneditedLines.empty());

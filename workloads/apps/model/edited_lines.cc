@@ -36,6 +36,8 @@ void addLines(const std::string& path, std::string_view text, LineUses& lines) {
   const auto hashOf = [](std::string above, std::string_view line) {
     return base::sha256(above.append(line)).substr(0, lineHashDigits);
   };
+  // A browser drops the byte order mark of an uploaded file.
+  if (text.starts_with("\xEF\xBB\xBF")) text.remove_prefix(3);
   std::vector<Parent> parents{{0, ""}};
   size_t number = 0;
   for (const labels::Part& line : labels::parts(text, '\n')) {
