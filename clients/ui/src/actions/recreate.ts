@@ -54,6 +54,8 @@ export function editContainer(name: string, details: ContainerDetails): Action {
       command: {
         label: "Command",
         about: "The command has",
+        // A field of one line would drop the line breaks of a script.
+        kind: basics.command?.includes("\n") ? "lines" : undefined,
         initial: basics.command,
         placeholder: "The image's command",
       },
