@@ -60,13 +60,17 @@ export function parsePorts(text: string): PortMapping[] {
     });
 }
 
+/** A container can also take any free port of a range, as in 8120-8125:80. */
 export function portBindings(text: string): Record<string, { HostIp?: string; HostPort: string }[]> {
   const bindings: ReturnType<typeof portBindings> = {};
-  for (const port of parsePorts(text))
-    (bindings[`${port.target}/${port.protocol}`] ??= []).push({
-      HostIp: port.address,
-      HostPort: port.published ? String(port.published) : "",
-    });
+  for (const word of items(text)) {
+    const rangeEnd = /(?<=\d)-\d{1,5}(?=:\d+(?:\/\w+)?$)/.exec(word)?.[0] ?? "";
+    for (const port of parsePorts(word.replace(rangeEnd, "")))
+      (bindings[`${port.target}/${port.protocol}`] ??= []).push({
+        HostIp: port.address,
+        HostPort: port.published ? `${port.published}${rangeEnd}` : "",
+      });
+  }
   return bindings;
 }
 

@@ -8,7 +8,7 @@ import { matcher } from "./filter";
 import { bytes, imageName, relativeTime, seconds, shortName } from "./format";
 import { LineSplitter } from "./frames";
 import { latestProbes } from "./health";
-import { createRequest, labelChanges, parseLabels, parsePorts } from "./input";
+import { createRequest, labelChanges, parseLabels, parsePorts, portBindings } from "./input";
 import { LogDecoder } from "./logs";
 import { containerState, spareNodes } from "./states";
 import { isPrunable, rowState, volumeRows } from "./volumes";
@@ -54,6 +54,13 @@ describe("input", () => {
     expect(labelChanges({ a: "1", b: "2", constructor: "3" }, { a: "1", b: "3" })).toEqual({
       added: { b: "3" },
       removed: ["constructor"],
+    });
+  });
+
+  test("a container's host port can be a range", () => {
+    expect(portBindings("8120-8125:93 81:80/udp")).toEqual({
+      "93/tcp": [{ HostPort: "8120-8125" }],
+      "80/udp": [{ HostPort: "81" }],
     });
   });
 
