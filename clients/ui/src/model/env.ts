@@ -9,7 +9,7 @@ const escapeOrVariable = new RegExp(`\\\\(.)|${variable.source}`, "g");
 /** Where `expands` allows it, ${NAME} becomes the value of an earlier line, if there is one. */
 export function parseEnv(
   given: string,
-  expands: (name: string, reference: string) => boolean = () => false,
+  expands: (name: string, used: string) => boolean = () => false,
 ): Texts {
   const text = `${given.replace(/^\uFEFF/, "").replaceAll("\r\n", "\n")}\n`;
   const line =
@@ -27,7 +27,7 @@ export function parseEnv(
     const [, name, double, single, plain] = match;
     if (name === undefined) continue;
     const earlier = (whole: string, used: string) => {
-      const known = expands(name, whole) ? entries.findLast(([each]) => each === used)?.[1] : undefined;
+      const known = expands(name, used) ? entries.findLast(([each]) => each === used)?.[1] : undefined;
       // With a colon, an empty value counts as none.
       return known === undefined || (known === "" && whole.startsWith(`\${${used}:`)) ? whole : known;
     };
@@ -42,13 +42,17 @@ export function parseEnv(
   return Object.fromEntries(entries);
 }
 
+function refersTo(value: string | undefined, name: string): boolean {
+  return [...(value ?? "").matchAll(variable)].some(([, used]) => used === name);
+}
+
 /** Reads a form's text. A reference that a variable has `before` stays, because it may mean a stack's variable. */
 export function editedEnv(text: string, before: Texts): Texts {
-  const after = parseEnv(text, (name, reference) => !before[name]?.includes(reference));
+  const after = parseEnv(text, (name, used) => !refersTo(before[name], used));
   for (const [name, value] of Object.entries(after)) {
     const reference = `\${${name}}`;
-    const user = Object.keys(after).find((each) => each !== name && after[each]?.includes(reference));
-    if (user && before[name] === reference && value !== reference)
+    const user = Object.keys(after).find((each) => each !== name && refersTo(after[each], name));
+    if (user && refersTo(before[name], name) && !refersTo(value, name))
       throw new Error(
         `${user} would keep the old value, because its ${reference} means the stack's variable. Change ${name} under Files instead, in the variables or in .env.`,
       );
