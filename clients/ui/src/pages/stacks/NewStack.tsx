@@ -77,10 +77,20 @@ export default function NewStack(): ReactElement {
   const place = (chosen: Upload, path: string) => {
     const others = Object.entries(draft.files).filter(([each]) => !chosen.isStored || each !== chosen.name);
     const text = (chosen.isStored ? draft.files[chosen.name] : undefined) ?? chosen.text;
-    save({ ...draft, files: { ...Object.fromEntries(others), [path]: text } });
+    const { [chosen.name]: stored, ...otherUploads } = draft.uploaded ?? {};
+    const uploaded = chosen.isStored
+      ? { ...otherUploads, [path]: stored ?? text }
+      : { ...draft.uploaded, [path]: text };
+    save({ ...draft, files: { ...Object.fromEntries(others), [path]: text }, uploaded });
     setChosenPaths([...chosenPaths, path]);
     setError(undefined);
     setUnplaced(unplaced.filter((each) => each !== chosen));
+  };
+  const discard = () => {
+    save();
+    setUnplaced([]);
+    setChosenPaths([]);
+    setError(undefined);
   };
   const open = () => {
     setError(undefined);
@@ -145,7 +155,7 @@ export default function NewStack(): ReactElement {
             </label>
           )}
           {stored && !project && source !== "Git" && (
-            <button type="button" className="button" onClick={() => save()}>
+            <button type="button" className="button" onClick={discard}>
               Discard
             </button>
           )}
