@@ -55,7 +55,7 @@ export const addNotification = action({
   description: "It receives the alerts of the whole cluster.",
   needsQuorum: true,
   fields: {
-    name: { label: "Name", isRequired: true },
+    name: { label: "Name", about: "Name must", isRequired: true },
     format: {
       label: "Format",
       options: Object.keys(formats),
@@ -71,6 +71,7 @@ export const addNotification = action({
     },
     url: {
       label: "URL",
+      about: "URL must",
       kind: "password",
       isRequired: true,
       hint: "The URL is stored as a secret.",
@@ -89,8 +90,20 @@ export const addNotification = action({
     encryption: { label: "Encryption", options: Object.keys(mailSchemes), isHalf: true, when: isMail },
     user: { label: "User", isHalf: true, when: isMail },
     password: { label: "Password", kind: "password", isHalf: true, when: isMail },
-    from: { label: "From", placeholder: "drover@example.com", isRequired: true, when: isMail },
-    to: { label: "To", hint: "Separate addresses with commas.", isRequired: true, when: isMail },
+    from: {
+      label: "From",
+      about: "from must",
+      placeholder: "drover@example.com",
+      isRequired: true,
+      when: isMail,
+    },
+    to: {
+      label: "To",
+      about: "to must",
+      hint: "Separate addresses with commas.",
+      isRequired: true,
+      when: isMail,
+    },
   },
   command: ({ name, format, from, to }) =>
     "echo URL | " +
@@ -121,7 +134,9 @@ export function testNotifications(name?: string): Action {
     label: "Send a test",
     permission: "admin",
     title: "Send a test notification",
-    description: `The event “test” goes to ${name ?? "these targets and to the hooks of this node"}.`,
+    description: name
+      ? `Every node sends the event “test” to ${name}.`
+      : "Only this node sends the event “test”, to these targets and to its hooks. The test of a single target tries every node.",
     command: () => docker("drover notify test", name),
     run: () => post("/drover/notifications/test", { query: { name } }).then(() => undefined),
   });
