@@ -59,16 +59,17 @@ function entriesOf(
 }
 
 const tasks: [text: string, page: string, permission: Permission][] = [
-  ["Deploy a Compose file", "/stacks?new=Editor", "deploy"],
+  ["New stack: deploy a Compose file", "/stacks?new=Editor", "deploy"],
   ["Add a domain: open a stack, then Configure", "/stacks", "deploy"],
   ["Set up backups: open a stack, then Configure", "/stacks", "deploy"],
   ["Edit environment variables: open a stack, then Configure", "/stacks", "deploy"],
+  ["Schedule a cron job: open a stack, then Configure", "/stacks", "deploy"],
   ["Convert a Compose project: open it, then Configure", "/stacks", "deploy"],
   ["Add a private registry", "/registries", "admin"],
   ["Restore a backup or a snapshot", "/volumes", "deploy"],
   ["Add a backup target", "/settings", "admin"],
-  ["Set up Let's Encrypt for HTTPS certificates", "/settings", "admin"],
-  ["Add notifications by email or chat", "/settings", "admin"],
+  ["Set up Let's Encrypt for HTTPS certificates (TLS, SSL)", "/settings", "admin"],
+  ["Add notifications by email, Slack, Discord, Telegram or ntfy", "/settings", "admin"],
   ["Add a server as a node", "/nodes", "admin"],
 ];
 
