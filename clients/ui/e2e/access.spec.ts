@@ -198,7 +198,7 @@ test("a viewer is offered nothing that would be refused", async () => {
     }
   });
   expect(titles.join()).toBe(
-    "Overview,Stacks,Services,Containers,Catalog,Nodes,Pools,Networks,Routes,DNS zones,Volumes,Images,Secrets,Alerts,Events,Environments,Settings",
+    "Overview,Stacks,Services,Containers,Catalog,Nodes,Pools,Networks,Routes,DNS zones,Volumes,Images,Secrets,Alerts,Events,Environments,Settings,Manual",
   );
   expect([...offered].sort().join()).toBe(
     "Alerts,Certificates,Change password,Configs,Inspect,Look up a name,Mesh,Metrics,Networks,Revisions,Routes,Rules," +
