@@ -203,8 +203,12 @@ test("a rebalance shows its moves, and needs a confirmation for containers witho
   await page.goto("nodes");
   const dialog = await fromMenu(page, "Rebalance");
   await expect(dialog).toContainText("No container would move");
-  await dialog.getByLabel("Also move containers without the label").check();
-  await expect(dialog).toContainText(new RegExp(`crowded-\\dMoves from ${nodeName(1)}`));
+  // Placement ranks the nodes by their load first, and the lab's hosts sample theirs at different times.
+  await expect(async () => {
+    await dialog.getByLabel("Also move containers without the label").uncheck();
+    await dialog.getByLabel("Also move containers without the label").check();
+    await expect(dialog).toContainText(new RegExp(`crowded-\\dMoves from ${nodeName(1)}`), { timeout: 5000 });
+  }).toPass({ timeout: 60_000 });
   await page.screenshot({ path: "test-results/screens/rebalance.png" });
   await submit(page, "Rebalance");
   await expect(dialog.getByLabel(/^Recreate/)).toBeFocused();
