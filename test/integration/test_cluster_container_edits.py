@@ -167,9 +167,22 @@ def test_an_edit_keeps_a_route_on_a_port_that_responds(one, tmp_path):
                "--label=io.drover.update.deadline=6s", "busybox", "httpd", "-f", "-p", "3000")
     old = inspect(one)["Id"]
     ssh = patch(tmp_path, {"HostConfig": {"PortBindings": {"22/tcp": [{"HostPort": "2222"}]}}})
-    assert "would move from port 3000 to port 22" in error(one, "container", "recreate", "web", *ssh)
+    for image in ([], ["--image=busybox"]):
+        assert "from port 3000 to port 22" in error(one, "container", "recreate", "web", *ssh, *image)
     typo = "--label-add", "io.drover.lb.web.port=3001"
     assert "no connections on port 3001" in error(one, "container", "recreate", "web", *typo)
     assert inspect(one)["Id"] == old
     drover(one, "container", "recreate", "web", "--label-add", "io.drover.lb.web.port=3000", *ssh)
     assert "22/tcp" in inspect(one)["HostConfig"]["PortBindings"]
+
+
+@pytest.mark.parametrize("number", [0, 1])  # at least one of them is not the leader
+def test_an_edit_keeps_every_port_that_was_open(cluster, number):
+    node = cluster[number]
+    node.docker("run", "-d", "--init", "--name=web", f"--label=io.drover.node={node.name}", "--env=PORT=3000",
+                "--publish=8141:3000", "--publish=8142:9100", "--publish=8143:9229",
+                "--label=io.drover.update.deadline=6s", "busybox", "sh", "-c", "httpd -p $PORT; httpd -f -p 9100")
+    wait_until(lambda: ":9100" in node.docker("exec", "web", "netstat", "-ltn"))
+    drover(node, "container", "recreate", "web", "--env-add=A=1")
+    assert "no connections on port 3000" in error(node, "container", "recreate", "web", "--env-add=PORT=3001")
+    assert "PORT=3000" in inspect(node)["Config"]["Env"]

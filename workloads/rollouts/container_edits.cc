@@ -13,6 +13,7 @@
 #include "labels/protection_labels.h"
 #include "labels/update_labels.h"
 #include "workloads/rollouts/edit_checks.h"
+#include "workloads/rollouts/route_move.h"
 #include "workloads/rollouts/updated_spec.h"
 
 namespace rollouts {
@@ -150,9 +151,8 @@ base::Task<ContainerEdits::Edit> ContainerEdits::prepare(std::string container,
   if (edit.spec.size() > catalog::maxSpecSize)
     throw base::ApiError(400, "the container's configuration would be larger than 64 KiB");
   const bool namesImage = edit.pulls || base::member(changes, "Image");
-  // The ports of another image are not known yet.
-  if (const std::string why = namesImage ? "" : whyRouteMoves(spec, edit.spec); !why.empty())
-    throw base::ApiError(409, why);
+  if (const std::optional<RouteMove> move = findRouteMove(spec, edit.spec, namesImage))
+    throw base::ApiError(409, "the container " + move->text());
   // The containerd store forgets an image when a build replaces its tag.
   if (!namesImage && !image.done)
     throw base::ApiError(409,
@@ -222,7 +222,7 @@ base::Task<> ContainerEdits::drive(Edit edit, std::shared_ptr<Outcome> outcome) 
   outcome->ended.fire();
 }
 
-base::Task<base::Status> ContainerEdits::awaitReady(cluster::Node node, std::string predecessor,
+base::Task<base::Status> ContainerEdits::awaitReady(cluster::Node node, Predecessor predecessor,
                                                     std::string successor, Outcome& outcome) {
   const base::Status ready = co_await replacement_.awaitReady(node, predecessor, successor);
   if (!ready.ok() && isVerdict(ready))
@@ -239,10 +239,11 @@ base::Task<> ContainerEdits::replace(Edit edit, Outcome& outcome) {
   const catalog::NodeReply inspected = co_await c_.nodeClient.inspect(*node, edit.container);
   if (!inspected.done) catalog::refusalOf(inspected).throwIfFailed();
 
+  const Predecessor predecessor = co_await replacement_.observe(*node, edit.container);
   orchestrator::ContainerMove::Update update;
   update.edit = [&edit](docker::CreateRequest& spec) { spec = docker::CreateRequest(edit.spec); };
   update.awaitReady = [&](std::string successor) {
-    return awaitReady(*node, edit.container, std::move(successor), outcome);
+    return awaitReady(*node, predecessor, std::move(successor), outcome);
   };
   update.platform = co_await replacement_.platformOf(*node, edit.container);
   update.pulls = edit.pulls;

@@ -46,7 +46,7 @@ class ContainerEdits {
   base::Task<std::string> servePeer(std::string body);
   base::Task<std::string> applyHere(Edit edit);
   base::Task<> drive(Edit edit, std::shared_ptr<Outcome> outcome);
-  base::Task<base::Status> awaitReady(cluster::Node node, std::string predecessor,
+  base::Task<base::Status> awaitReady(cluster::Node node, Predecessor predecessor,
                                       std::string successor, Outcome& outcome);
   base::Task<> replace(Edit edit, Outcome& outcome);
 

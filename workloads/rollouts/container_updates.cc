@@ -209,9 +209,10 @@ base::Task<base::Status> ContainerUpdates::replace(cluster::Node node, WatchedCo
   const base::Result<std::string> spec =
       updatedSpec(specOfContainer(c_, *entry), inspected.body, oldImage.body, imageId);
   if (!spec.ok()) co_return spec.status();
+  const Predecessor predecessor = co_await replacement_.observe(node, container);
   const orchestrator::ContainerMove::Update update{
       [&spec](docker::CreateRequest& request) { request = docker::CreateRequest(spec.value()); },
-      std::bind_front(&Replacement::awaitReady, &replacement_, node, container),
+      std::bind_front(&Replacement::awaitReady, &replacement_, node, predecessor),
       std::move(platform)};
   orchestrator::Unit unit{container};
   const base::Result<orchestrator::Unit> moved =

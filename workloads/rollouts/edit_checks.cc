@@ -6,25 +6,10 @@
 
 #include "docker/create_request.h"
 #include "docker/mount_source.h"
-#include "labels/problem.h"
-#include "labels/routes.h"
 #include "workloads/apps/model/json_edit.h"
 
 namespace rollouts {
 namespace {
-
-// Returns the container's port for each service of its routes.
-std::map<std::string, uint16_t> routedPorts(const labels::RouteSource& source) {
-  std::map<std::string, uint16_t> ports;
-  try {
-    for (const labels::RoutedService& each : labels::routesOf(source).services) {
-      if (each.isOwn()) ports[each.name] = each.port;
-    }
-  } catch (const labels::Problem&) {
-    return {};  // the create reports it
-  }
-  return ports;
-}
 
 // An inspection has every member of a create request, but it omits these if they are empty.
 constexpr auto optionalOfConfig = std::to_array<std::string_view>(
@@ -143,23 +128,6 @@ std::string whyStartsEmpty(const rapidjson::Value& container, std::string_view s
           .append("; keep that mount, or replace it. A list in a patch replaces the whole list");
   }
   return {};
-}
-
-std::string whyRouteMoves(std::string_view before, std::string_view spec) {
-  const labels::RouteSource old = labels::routeSource(docker::CreateRequest(before), "container");
-  labels::RouteSource edited = labels::routeSource(docker::CreateRequest(spec), "container");
-  const auto former = routedPorts(old), wanted = routedPorts(edited);
-  edited.tcpPorts = old.tcpPorts;
-  const auto withFormerPorts = routedPorts(edited);
-  const auto moved = std::ranges::find_if(wanted, [&](const auto& each) {
-    return former.contains(each.first) && withFormerPorts.contains(each.first) &&
-           withFormerPorts.at(each.first) != each.second;
-  });
-  if (moved == wanted.end()) return {};
-  return "the container's route would move from port " + std::to_string(former.at(moved->first)) +
-         " to port " + std::to_string(moved->second) +
-         ", because it follows the lowest exposed port; set the route's port first, under Domain "
-         "or with a label";
 }
 
 std::vector<std::string> detachedMountWarnings(const rapidjson::Value& container,

@@ -21,13 +21,10 @@ std::string whyIneffective(const rapidjson::Value& changes, const api::MapChange
 std::string inheritedVariableWarning(const api::MapChanges& variables,
                                      const rapidjson::Value& image);
 
-// `spec` is the edited one in these three.
+// `spec` is the edited one in these two.
 
 // Returns why the engine would put a new, empty volume in the place of a mount, or an empty string.
 std::string whyStartsEmpty(const rapidjson::Value& container, std::string_view spec);
-// A route without a port follows the lowest exposed one. Returns why it would leave the port that
-// it has with the spec `before`, or an empty string.
-std::string whyRouteMoves(std::string_view before, std::string_view spec);
 // Returns a warning for each volume and directory of the container that the spec does not mount.
 std::vector<std::string> detachedMountWarnings(const rapidjson::Value& container,
                                                std::string_view spec);

@@ -16,6 +16,7 @@
 #include "labels/problem.h"
 #include "labels/update_labels.h"
 #include "workloads/apps/route_changes.h"
+#include "workloads/rollouts/route_move.h"
 
 namespace rollouts {
 namespace {
@@ -145,10 +146,30 @@ std::vector<std::string> replicasOf(const catalog::Context& c, const labels::Lab
   return ids;
 }
 
+// Returns the route that a new image has moved away from a port that it still exposes.
+std::optional<RouteMove> abandonedRoute(const std::string& before, const std::string& after) {
+  const std::optional<RouteMove> move = findRouteMove(before, after, true);
+  if (!move) return std::nullopt;
+  const std::vector<uint16_t> exposed =
+      labels::routeSource(docker::CreateRequest(after), "").tcpPorts;
+  return std::ranges::count(exposed, move->from) > 0 ? move : std::nullopt;
+}
+
 }  // namespace
 
+base::Task<Predecessor> observePredecessor(catalog::Context& c, std::string container) {
+  const catalog::NodeReply found =
+      co_await c.nodeClient.inspect(catalog::NodeClient::here(), container);
+  const UsedPorts ports = co_await probePorts(c.loop, container, found.body);
+  Predecessor observed{std::move(container)};
+  for (const UsedPort& each : ports) {
+    if (each.isOpen) observed.openPorts.push_back(each.number);
+  }
+  co_return observed;
+}
+
 base::Task<Readiness> checkReadiness(catalog::Context& c, const ingress::Balancer& balancer,
-                                     std::string container, std::string predecessor) {
+                                     std::string container, Predecessor predecessor) {
   using enum Readiness::State;
   const cluster::Node here = catalog::NodeClient::here();
   const catalog::NodeReply found = co_await c.nodeClient.inspect(here, container);
@@ -176,19 +197,25 @@ base::Task<Readiness> checkReadiness(catalog::Context& c, const ingress::Balance
     why = "has not passed its health check";
   } else if (!health.empty() || age >= steadyWithoutCheck) {
     // A check inside the container also passes if the server listens only on its loopback address.
-    const catalog::NodeReply earlier = co_await c.nodeClient.inspect(here, predecessor);
+    const catalog::NodeReply earlier = co_await c.nodeClient.inspect(here, predecessor.id);
     const bool isStopped =
         !base::isTrue(base::child(base::parseJson(earlier.body), "State"), "Running");
-    UsedPorts before = usedPorts(predecessor, earlier.body);
-    if (!isStopped) before = co_await probePorts(c.loop, predecessor, earlier.body);
+    const std::string spec = catalog::specOf(container, found.body).value_or("{}");
+    const std::optional<RouteMove> move =
+        abandonedRoute(catalog::specOf(predecessor.id, earlier.body).value_or("{}"), spec);
+    if (move && std::ranges::count(predecessor.openPorts, move->from) > 0)
+      co_return Readiness{failed, move->text()};
+    UsedPorts before = usedPorts(predecessor.id, earlier.body);
+    for (UsedPort& each : before)
+      each.isOpen = std::ranges::count(predecessor.openPorts, each.number) > 0;
+    if (!isStopped) before = co_await probePorts(c.loop, predecessor.id, earlier.body);
     const UsedPorts now = co_await probePorts(c.loop, container, found.body);
     const uint16_t port = missingPort(now, before, isStopped);
     const std::string taken = co_await portOfHostProgram(c, container);
     if (!taken.empty())
       co_return Readiness{failed, "publishes port " + taken + ", which a program of the host uses"};
-    const std::string loss = apps::routeLostBySuccessor(
-        predecessor, docker::CreateRequest(catalog::specOf(container, found.body).value_or("{}")),
-        replicasOf(c, own), balancer);
+    const std::string loss = apps::routeLostBySuccessor(predecessor.id, docker::CreateRequest(spec),
+                                                        replicasOf(c, own), balancer);
     if (port == 0 && loss.empty()) co_return Readiness{ready};
     why = loss.empty() ? "accepts no connections on port " + std::to_string(port)
                        : "would lose " + loss;

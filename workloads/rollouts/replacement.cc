@@ -90,7 +90,7 @@ base::Task<std::shared_ptr<void>> Replacement::awaitTurn() {
   }
 }
 
-base::Task<base::Status> Replacement::awaitReady(cluster::Node node, std::string predecessor,
+base::Task<base::Status> Replacement::awaitReady(cluster::Node node, Predecessor predecessor,
                                                  std::string successor) {
   base::Status ready = co_await base::statusOf(rollouts_.awaitReady(node, successor, predecessor));
   for (const base::Time end = c_.loop.now() + nodeRestartsWithin;

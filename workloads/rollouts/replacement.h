@@ -29,7 +29,10 @@ class Replacement {
   base::Task<std::string> platformOf(cluster::Node node, std::string container);
   // No other container is moved or replaced while the result exists.
   base::Task<std::shared_ptr<void>> awaitTurn();
-  base::Task<base::Status> awaitReady(cluster::Node node, std::string predecessor,
+  base::Task<Predecessor> observe(cluster::Node node, std::string container) {
+    return rollouts_.observe(std::move(node), std::move(container));
+  }
+  base::Task<base::Status> awaitReady(cluster::Node node, Predecessor predecessor,
                                       std::string successor);
 
  private:

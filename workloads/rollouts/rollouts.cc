@@ -17,6 +17,8 @@ constexpr const char* rolloutRoute = "/drover/v1/rollouts";
 // A build that lacks one of these routes would take its step for another one.
 constexpr const char* startRoute = "/drover/v1/rollouts/start";
 constexpr const char* cancelRoute = "/drover/v1/rollouts/cancel";
+constexpr const char* observeRoute = "/drover/v1/rollouts/observe";
+constexpr std::chrono::seconds observeTimeout(30);
 constexpr std::chrono::hours outcomesKeptFor(1);
 constexpr base::milliseconds checkEvery(200), checkFailedEvery(2'000);
 // The container's own deadline ends the wait earlier.
@@ -58,6 +60,8 @@ Rollouts::Rollouts(catalog::Context& c, ingress::Module& ingress,
   for (const char* route : {rolloutRoute, startRoute, cancelRoute})
     c.routes.addForNodes("POST", route,
                          [this](const auto& request) { return servePeer(request.body); });
+  c.routes.addForNodes("POST", observeRoute,
+                       [this](const auto& request) { return observeForPeer(request.body); });
   c.warnings.emplace_back([this] {
     std::vector<std::string> warnings;
     for (const cluster::Node& node : c_.nodes.nodes()) {
@@ -106,8 +110,24 @@ base::Task<> Rollouts::awaitSwitch(cluster::Node node, std::string container) {
   co_await ask(std::move(node), std::move(step));
 }
 
+base::Task<Predecessor> Rollouts::observe(cluster::Node node, std::string container) {
+  if (node.self) co_return co_await observePredecessor(c_, std::move(container));
+  const Predecessor unobserved{std::move(container)};
+  const catalog::NodeReply reply = co_await catalog::postToPeer(
+      c_.causality, node, observeRoute, base::encodeJson(unobserved), observeTimeout);
+  if (catalog::isUnknownRoute(reply)) co_return unobserved;
+  if (!reply.done) throw base::ApiError(503, "cannot check the container's ports: " + reply.why());
+  co_return base::decodeJson<Predecessor>(base::parseJson(reply.body));
+}
+
+base::Task<std::string> Rollouts::observeForPeer(std::string body) {
+  const std::string container = base::decodeJson<Predecessor>(base::parseJson(body)).id;
+  const Predecessor observed = co_await observePredecessor(c_, container);
+  co_return base::encodeJson(observed);
+}
+
 base::Task<> Rollouts::awaitReady(cluster::Node node, std::string container,
-                                  std::string predecessor) {
+                                  Predecessor predecessor) {
   Step step{"ready", std::move(container), std::move(predecessor)};
   co_await ask(std::move(node), std::move(step));
 }
@@ -328,7 +348,8 @@ base::Task<Readiness> Rollouts::advance(std::string container) {
   if (!retiring) co_return Readiness{ready};
   if (!successor) co_return co_await settleOrphan(*retiring, slot.identity);
 
-  Readiness readiness = co_await checkReadiness(c_, ingress_.balancer, successor->id, retiring->id);
+  const Predecessor predecessor{retiring->id};
+  Readiness readiness = co_await checkReadiness(c_, ingress_.balancer, successor->id, predecessor);
   if (readiness.state == pending) failures_.erase(retiring->id);
   // Another client than Compose, or the engine, may have started it.
   if (readiness.state == pending && successor->isRunning() && retiring->isRunning())

@@ -39,8 +39,10 @@ class Rollouts {
   base::Task<> prepareStart(cluster::Node node, std::string container);
   // Waits until a container that was started has taken over from the retiring one, if there is any.
   base::Task<> awaitSwitch(cluster::Node node, std::string container);
+  // Notes the open ports of a container, before an update stops it.
+  base::Task<Predecessor> observe(cluster::Node node, std::string container);
   // For the image watch. The status is orchestrator::updateInterrupted after cancelUpdate().
-  base::Task<> awaitReady(cluster::Node node, std::string container, std::string predecessor);
+  base::Task<> awaitReady(cluster::Node node, std::string container, Predecessor predecessor);
   // Removes the successor that the image watch has created for this container, so that a client
   // can act on it. The status is 409 if that successor is already taking over.
   base::Task<> cancelUpdate(cluster::Node node, std::string container);
@@ -53,15 +55,18 @@ class Rollouts {
   };
   enum class Outcome : uint8_t { takesOver, canceled };
   struct Step {
-    std::string name, container, predecessor = {};
+    std::string name, container;
+    Predecessor predecessor = {};
     void fields(base::Fields& f) {
-      f("Step", name)("Container", container)("Predecessor", predecessor);
+      f("Step", name)("Container", container);
+      predecessor.fields(f);
     }
   };
 
   base::Task<bool> ask(cluster::Node node, Step step);
   base::Task<bool> serve(Step step);
   base::Task<std::string> servePeer(std::string body);
+  base::Task<std::string> observeForPeer(std::string body);
   base::Task<LockedSlot> lockSlot(std::string container);
   base::Task<bool> deferHere(std::string container, Request request);
   base::Task<> prepareHere(std::string container);

@@ -1,0 +1,24 @@
+#pragma once
+
+// A route without a port follows the container's lowest exposed port. This finds a route that a
+// change of the exposed ports moves to another one. Pure.
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+
+namespace rollouts {
+
+struct RouteMove {
+  uint16_t from = 0, to = 0;
+  // Completes "the container".
+  std::string text() const;
+};
+
+// With `keepsPorts`, only the ports that the spec `after` adds can move a route. That is for
+// another image, which may replace the exposed ports on purpose.
+std::optional<RouteMove> findRouteMove(std::string_view before, std::string_view after,
+                                       bool keepsPorts);
+
+}  // namespace rollouts
