@@ -57,9 +57,9 @@ void readUpdateOrder(Reading& reading) {
   warnUnlessUpdated(reading);
 }
 
+// It also applies to the edit of a single container.
 void readUpdateDeadline(Reading& reading) {
   requireSecondOrMore(reading.value);
-  warnUnlessUpdated(reading);
 }
 
 void readSharedData(Reading& reading) {
