@@ -75,9 +75,19 @@ std::string bashWord(const std::string& text) {
   return quoted + "'";
 }
 
+// For a refused request, dehydrated prints the response. Its body is a problem document (RFC 7807).
+std::string refusalOf(std::string_view errors) {
+  const size_t start = errors.find('{', errors.rfind("\nDetails:\n")), end = errors.rfind('}');
+  if (start == std::string_view::npos || end == std::string_view::npos || end < start) return {};
+  const rapidjson::Document problem = base::parseJson(errors.substr(start, end + 1 - start));
+  const std::string detail(base::text(problem, "detail"));
+  return detail.empty() ? "" : ("the server refused the order: " + detail).substr(0, maxWords);
+}
+
 // The last of what it said is why it gave up.
 std::string lastWords(const base::CommandResult& result) {
-  std::string said = result.out + result.err;
+  std::string said = refusalOf(result.err);
+  if (said.empty()) said = result.out + result.err;
   // For a failed challenge, dehydrated prints each member of the response on a line.
   constexpr std::string_view detailKey = R"(["error","detail"])";
   if (const size_t key = said.find(detailKey); key != std::string::npos) {
