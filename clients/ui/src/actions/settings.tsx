@@ -43,6 +43,15 @@ function mailServer(text: string): string {
   return text.trim();
 }
 
+function checkMailServer(server: string, encryption: string, user: string, password: string): void {
+  if (password && !user) throw new Error("A password needs a user.");
+  if (user && encryption === "No encryption")
+    throw new Error("The password would be sent without encryption. Choose STARTTLS or TLS.");
+  const port = /:(\d+)$/.exec(server.trim())?.[1];
+  if (port === "465" && encryption === "STARTTLS") throw new Error("Port 465 needs the encryption TLS.");
+  if (port === "587" && encryption === "TLS") throw new Error("Port 587 needs the encryption STARTTLS.");
+}
+
 function telegramUrl(token: string, chat: string): string {
   if (!/^\d+:[\w-]+$/.test(token.trim())) throw new Error("A bot token looks like 123456:ABC-def.");
   return `https://api.telegram.org/bot${token.trim()}/sendMessage?chat_id=${encodeURIComponent(chat.trim())}`;
@@ -115,6 +124,7 @@ export const addNotification = action({
       name || "NAME",
     ),
   async run({ name, format, url, token, chat, server, encryption, user, password, from, to }) {
+    if (format === "mail") checkMailServer(server, encryption, user, password);
     const credentials = user && `${encodeURIComponent(user)}:${encodeURIComponent(password)}@`;
     const destination =
       format === "mail"
