@@ -58,7 +58,7 @@ base::Task<> removeCertificate(catalog::ObjectStore& store, std::string name) {
 }  // namespace
 
 void addCertificateRoutes(catalog::Context& c, const Balancer& balancer,
-                          const CertificateOrders& orders) {
+                          CertificateOrders& orders) {
   c.routes.add({"GET", "/drover/certificates", "certificate.read", catalog::Target::none,
                 "Lists HTTPS certificates and pending ACME orders."},
                [&](const auto&) { return listCertificates(c.store, balancer, orders); });
@@ -66,6 +66,9 @@ void addCertificateRoutes(catalog::Context& c, const Balancer& balancer,
       {"POST", "/drover/certificates", "certificate.create", catalog::Target::none,
        "Stores a certificate for all nodes.", maxPem, 201},
       [&](const auto&, const auto& body) { return createCertificate(c.store, body); });
+  c.routes.add({"POST", "/drover/certificates/{host}/retry", "certificate.create",
+                catalog::Target::none, "Repeats a failed ACME order now."},
+               [&](const auto& request) { return orders.retry(request.object); });
   c.routes.add({"DELETE", "/drover/certificates/{name}", "certificate.remove",
                 catalog::Target::none, "Removes a stored certificate."},
                [&](const auto& request) { return removeCertificate(c.store, request.object); });

@@ -7,6 +7,7 @@
 //                        "Reason": ..., "NotBefore": 1797962400}]}
 //   POST    {"Name": "shop", "Certificate": PEM, "Key": PEM}
 //   DELETE  /drover/certificates/shop
+//   POST    /drover/certificates/shop.example/retry
 
 #include "cluster/catalog/context.h"
 #include "ingress/balancer.h"
@@ -15,7 +16,6 @@
 namespace ingress {
 
 // All must outlive the routes.
-void addCertificateRoutes(catalog::Context& c, const Balancer& balancer,
-                          const CertificateOrders& orders);
+void addCertificateRoutes(catalog::Context& c, const Balancer& balancer, CertificateOrders& orders);
 
 }  // namespace ingress

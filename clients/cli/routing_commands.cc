@@ -83,6 +83,9 @@ int listCertificates(Context& context) {
     context.err << printable("ACME order for " + order.host + ": " + order.state +
                              (order.reason.empty() ? "" : ": " + order.reason))
                 << "\n";
+  if (std::ranges::count(report.orders, "invalid", &api::CertificateOrder::state) > 0)
+    context.err << "A failed order is repeated after a pause. \"docker drover cert retry HOST\" "
+                   "repeats it now.\n";
   return exitSuccess;
 }
 
@@ -93,6 +96,12 @@ int addCertificate(Context& context) {
   if (context.has("key")) asked.key = readTextInput(context.value("key"), maxPemFile);
   context.client.post("/drover/certificates", base::encodeRequest(asked));
   context.out << context.operands[0] << "\n";
+  return exitSuccess;
+}
+
+int retryCertificate(Context& context) {
+  context.client.call({"POST", "/drover/certificates/" + escaped(context.operands[0]) + "/retry"});
+  context.out << "The order is repeated now. \"docker drover cert ls\" shows its result.\n";
   return exitSuccess;
 }
 
@@ -127,6 +136,7 @@ Commands routingCommands() {
        {{"--cert", "FILE", "PEM file with the certificate and its chain, or - for stdin"},
         {"--key", "FILE", "PEM file with the private key, unless --cert contains it"}},
        addCertificate},
+      {"cert retry", "HOST", "Repeat a failed ACME order now", {}, retryCertificate},
       {"cert rm", "NAME...", "Remove stored certificates", {forceOption}, removeCertificates}};
 }
 

@@ -133,6 +133,17 @@ base::Task<bool> CertificateOrders::write(std::string host, Order& order) {
   co_return true;
 }
 
+base::Task<> CertificateOrders::retry(std::string host) {
+  if (!orders_.contains(host)) throw base::ApiError(404, "no ACME order for " + host);
+  auto endPause = [&host](std::optional<Order>& stored) {
+    if (!stored || stored->state != "invalid")
+      throw base::ApiError(409, "the last ACME order for " + host + " has not failed");
+    stored->notBefore = std::time(nullptr);
+    return true;
+  };
+  co_await parts_.store.update(orderKind, host, endPause);
+}
+
 // Of the latest order: an earlier one may be left by a node that died.
 std::string CertificateOrders::challenge() const {
   std::string shown;

@@ -70,6 +70,8 @@ class CertificateOrders {
     } issued = {};
   };
   const std::map<std::string, Order>& orders() const { return orders_; }  // by host
+  // Ends the pause after a failed order. Throws base::ApiError.
+  base::Task<> retry(std::string host);
 
  private:
   void reconcile();

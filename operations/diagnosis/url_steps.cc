@@ -78,8 +78,8 @@ Finding certificateStep(const Url& url, const ingress::Route& route,
   return warning("certificate",
                  "no current certificate covers " + url.host +
                      ", so clients get one from the cluster's own CA",
-                 "set acme_server, or run \"docker drover cert add\"; \"docker drover cert ls\" "
-                 "shows pending orders");
+                 "with acme_server, \"docker drover cert ls\" shows the order; otherwise set "
+                 "acme_server, or run \"docker drover cert add\"");
 }
 
 Finding backendStep(const ingress::Route& route, const ingress::AllServed& containers) {

@@ -7,7 +7,7 @@ import pytest
 
 from harness.cluster import await_agreement, clustered
 from harness.engine import wait_until
-from harness.plugin import drover
+from harness.plugin import drover, error
 from harness.spanning import inside, tidy
 from test_cluster_balance import ask, serve
 from test_cluster_balance_settings import authority, make_certificate, shown  # noqa: F401  (authority is a fixture)
@@ -31,6 +31,7 @@ def test_a_route_without_a_certificate_raises_an_alert_when_its_order_fails(clus
     serve(one, one, "lost", {"io.drover.lb.lost.host": "lo_st.example", "io.drover.lb.lost.tls": "true"})
     wait_until(lambda: "no certificate for lo_st.example" in drover(one, "alert", "ls", "--format=json"), 90, 0.5,
                what=lambda: str(orders(one)))
+    assert orders(one)["lo_st.example"]["Reason"].startswith("the server refused the order: Order included DNS")
     tidy(cluster)
 
 
@@ -43,6 +44,11 @@ def test_a_failed_challenge_reports_the_reason_of_the_ca(cluster):
     wait_until(lambda: orders(one).get("astray.example", {}).get("State") == "invalid", 90, 0.5)
     one.host.run("ip", "route", "delete", "unreachable", "127.0.0.9", "table", "local")
     assert orders(one)["astray.example"]["Reason"].startswith("the challenge failed: Failed to connect")
+    one.host.run("curl", "-sf", "-d", '{"host":"astray.example"}', "http://127.0.0.1:8055/clear-a")
+    assert "no ACME order" in error(one, "cert", "retry", "other.example")
+    drover(cluster[1], "cert", "retry", "astray.example")
+    wait_until(lambda: orders(one)["astray.example"]["State"] == "valid", 90, 0.5, what=lambda: orders(one))
+    assert "has not failed" in error(one, "cert", "retry", "astray.example")
     tidy(cluster)
 
 

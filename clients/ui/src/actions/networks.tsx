@@ -140,3 +140,15 @@ export const addCertificate = action({
       () => undefined,
     ),
 });
+
+export function retryCertificate(host: string): Action {
+  return action({
+    label: "Retry",
+    permission: "manage",
+    title: `Order a certificate for ${host} again`,
+    description: "Correct the cause first, because the server limits the failures per hour.",
+    needsQuorum: true,
+    command: () => docker("drover cert retry", host),
+    run: () => post(path`/drover/certificates/${host}/retry`),
+  });
+}

@@ -1,13 +1,19 @@
 import type { ReactNode } from "react";
+import { retryCertificate } from "../actions/networks";
 import type { Certificates } from "../api/drover";
 import { useRead, useRoutes } from "../api/queries";
 import type { Container } from "../api/types";
 import { routeState, type State } from "../model/states";
+import { ActionButton } from "./buttons";
 import { Shape } from "./Status";
+
+function secureHost(url: string): string | undefined {
+  return /^https:\/\/([^:/]+)/.exec(url)?.[1];
+}
 
 /** An order that renews a certificate keeps no visitor out. */
 function certificateState(url: string, known?: Certificates): State | undefined {
-  const host = /^https:\/\/([^:/]+)/.exec(url)?.[1];
+  const host = secureHost(url);
   const order = known?.Orders.find(({ Host }) => Host === host);
   const names = [host, host?.replace(/^[^.]+/, "*")];
   if (!order || known?.Certificates.some(({ Hosts }) => Hosts.some((each) => names.includes(each))))
@@ -32,6 +38,8 @@ export function Links({ containers }: { containers: Container[] }): ReactNode {
     routes.flatMap((route) => (route.URLs ?? []).map((url) => [url, stateOf(url, routeState(route))])),
   );
   if (states.size === 0) return null;
+  const failedOrder = (url: string) =>
+    certificates?.Orders.find(({ Host, State }) => State === "invalid" && Host === secureHost(url));
   return (
     <ul className="links" aria-label="URLs">
       {[...states].map(([url, { tone, text }]) => (
@@ -41,6 +49,9 @@ export function Links({ containers }: { containers: Container[] }): ReactNode {
             {url}
           </a>
           {tone !== "ok" && <span className="muted">{text}</span>}
+          {tone !== "ok" && failedOrder(url) && (
+            <ActionButton action={retryCertificate(secureHost(url) ?? "")} />
+          )}
         </li>
       ))}
     </ul>

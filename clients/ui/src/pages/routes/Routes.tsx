@@ -1,10 +1,10 @@
 import type { ReactElement } from "react";
-import { addCertificate, traceUrl } from "../../actions/networks";
+import { addCertificate, retryCertificate, traceUrl } from "../../actions/networks";
 import { removal } from "../../actions/removal";
 import { path } from "../../api/client";
 import { useRead, useRoutes, useUsage } from "../../api/queries";
 import type { Certificates, Route } from "../../api/drover";
-import { ActionMenu } from "../../components/buttons";
+import { ActionButton, ActionMenu } from "../../components/buttons";
 import type { Column } from "../../components/columns";
 import { List, stateColumn } from "../../components/List";
 import { Page, PageTabs } from "../../components/Page";
@@ -103,7 +103,8 @@ function CertificateList(): ReactElement {
         <>
           {Orders.map(({ Host, State, Reason }) => (
             <Warning key={Host}>
-              {[`ACME order for ${Host}`, State, Reason].filter(Boolean).join(": ")}
+              {[`ACME order for ${Host}`, State, Reason].filter(Boolean).join(": ")}{" "}
+              {State === "invalid" && <ActionButton action={retryCertificate(Host)} />}
             </Warning>
           ))}
           <List
