@@ -186,3 +186,11 @@ def test_an_edit_keeps_every_port_that_was_open(cluster, number):
     drover(node, "container", "recreate", "web", "--env-add=A=1")
     assert "no connections on port 3000" in error(node, "container", "recreate", "web", "--env-add=PORT=3001")
     assert "PORT=3000" in inspect(node)["Config"]["Env"]
+
+
+def test_an_edit_keeps_a_route_on_the_port_of_the_image(one):
+    one.docker("build", "--tag=exposing", "-", input=b"FROM busybox\nEXPOSE 3000\n", env={"DOCKER_BUILDKIT": "0"})
+    one.docker("run", "-d", "--init", "--name=web", "--label=io.drover.lb.web.host=web.example", "exposing",
+               "httpd", "-f", "-p", "3000")
+    drover(one, "container", "recreate", "web", "--env-add=A=1")
+    assert "A=1" in inspect(one)["Config"]["Env"]

@@ -150,9 +150,9 @@ base::Task<ContainerEdits::Edit> ContainerEdits::prepare(std::string container,
                                   ", but an edit keeps a container on its node");
   if (edit.spec.size() > catalog::maxSpecSize)
     throw base::ApiError(400, "the container's configuration would be larger than 64 KiB");
-  const bool namesImage = edit.pulls || base::member(changes, "Image");
-  if (const std::optional<RouteMove> move = findRouteMove(spec, edit.spec, namesImage))
+  if (const std::optional<RouteMove> move = findRouteMove(spec, edit.spec))
     throw base::ApiError(409, "the container " + move->text());
+  const bool namesImage = edit.pulls || base::member(changes, "Image");
   // The containerd store forgets an image when a build replaces its tag.
   if (!namesImage && !image.done)
     throw base::ApiError(409,

@@ -148,7 +148,7 @@ std::vector<std::string> replicasOf(const catalog::Context& c, const labels::Lab
 
 // Returns the route that a new image has moved away from a port that it still exposes.
 std::optional<RouteMove> abandonedRoute(const std::string& before, const std::string& after) {
-  const std::optional<RouteMove> move = findRouteMove(before, after, true);
+  const std::optional<RouteMove> move = findRouteMove(before, after);
   if (!move) return std::nullopt;
   const std::vector<uint16_t> exposed =
       labels::routeSource(docker::CreateRequest(after), "").tcpPorts;

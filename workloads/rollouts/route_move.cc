@@ -31,14 +31,11 @@ std::string RouteMove::text() const {
          ", the lowest that it exposes; set the route's port first, under Domain or with a label";
 }
 
-std::optional<RouteMove> findRouteMove(std::string_view before, std::string_view after,
-                                       bool keepsPorts) {
+std::optional<RouteMove> findRouteMove(std::string_view before, std::string_view after) {
   const labels::RouteSource old = labels::routeSource(docker::CreateRequest(before), "container");
   labels::RouteSource edited = labels::routeSource(docker::CreateRequest(after), "container");
-  if (keepsPorts) {
-    edited.tcpPorts.insert(edited.tcpPorts.end(), old.tcpPorts.begin(), old.tcpPorts.end());
-    std::ranges::sort(edited.tcpPorts);
-  }
+  edited.tcpPorts.insert(edited.tcpPorts.end(), old.tcpPorts.begin(), old.tcpPorts.end());
+  std::ranges::sort(edited.tcpPorts);
   const auto former = routedPorts(old), wanted = routedPorts(edited);
   edited.tcpPorts = old.tcpPorts;
   const auto withFormerPorts = routedPorts(edited);

@@ -16,9 +16,8 @@ struct RouteMove {
   std::string text() const;
 };
 
-// With `keepsPorts`, only the ports that the spec `after` adds can move a route. That is for
-// another image, which may replace the exposed ports on purpose.
-std::optional<RouteMove> findRouteMove(std::string_view before, std::string_view after,
-                                       bool keepsPorts);
+// Considers only the ports that the spec `after` adds. A create request lacks those of its image,
+// and another image may replace them on purpose.
+std::optional<RouteMove> findRouteMove(std::string_view before, std::string_view after);
 
 }  // namespace rollouts
