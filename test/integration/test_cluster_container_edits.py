@@ -194,3 +194,18 @@ def test_an_edit_keeps_a_route_on_the_port_of_the_image(one):
                "httpd", "-f", "-p", "3000")
     drover(one, "container", "recreate", "web", "--env-add=A=1")
     assert "A=1" in inspect(one)["Config"]["Env"]
+
+
+def test_an_edit_checks_the_port_of_a_new_route_and_those_of_publish_all(one):
+    one.docker("run", "-d", "--init", "--name=web", "--env=PORT=3000", "--expose=3000", "--publish-all",
+               "--label=io.drover.update.deadline=6s", "busybox", "sh", "-c", "httpd -f -p $PORT")
+    assert "no connections on port 3000" in error(one, "container", "recreate", "web", "--env-add=PORT=3001")
+    route = "--label-add=io.drover.lb.web.host=web.example", "--label-add=io.drover.lb.web.port=8300"
+    assert "no connections on port 8300" in error(one, "container", "recreate", "web", *route)
+
+
+def test_an_edit_expects_no_connection_on_the_port_of_a_udp_route(one):
+    one.docker("run", "-d", "--init", "--name=web", "--label=io.drover.lb.dns.entrypoints=8153/udp",
+               "--label=io.drover.lb.dns.port=53", "--label=io.drover.update.deadline=6s", "busybox", "sleep", "1d")
+    drover(one, "container", "recreate", "web", "--env-add=A=1")
+    assert "A=1" in inspect(one)["Config"]["Env"]

@@ -33,27 +33,46 @@ struct UsedPort {
 };
 using UsedPorts = std::vector<UsedPort>;
 
-std::vector<labels::RoutedService> routedServicesOf(const labels::RouteSource& source) {
+labels::Routes validRoutesOf(const labels::RouteSource& source) {
   try {
-    return labels::routesOf(source).services;
+    return labels::routesOf(source);
   } catch (const labels::Problem&) {
     return {};  // routeLostBySuccessor() reports it
   }
 }
 
-UsedPorts usedPorts(const std::string& id, const std::string& inspection) {
-  const std::string spec = catalog::specOf(id, inspection).value_or("{}");
+UsedPorts routedTcpPorts(const ingress::Exposure& exposure) {
+  const labels::Routes routes = validRoutesOf(exposure.source);
+  std::set<uint16_t> numbers = ingress::portsOf(exposure);
   UsedPorts ports;
-  if (const std::optional<ingress::Exposure> exposure = ingress::exposureOf(spec)) {
-    for (const uint16_t each : ingress::portsOf(*exposure)) ports.push_back({each, "route"});
-    for (const labels::RoutedService& each : routedServicesOf(exposure->source)) {
-      if (each.isOwn() && each.port != 0) ports.push_back({each.port, "route " + each.name});
+  for (const labels::RoutedService& service : routes.services) {
+    if (!service.isOwn() || service.port == 0) continue;
+    const auto sendsDatagrams = [&service](const labels::Router& each) {
+      return each.isUdp && each.service == service.name;
+    };
+    if (std::ranges::any_of(routes.routers, sendsDatagrams)) {
+      numbers.erase(service.port);
+    } else {
+      ports.push_back({service.port, "route " + service.name});
     }
   }
-  for (const docker::PortBinding& each : docker::CreateRequest(spec).portBindings()) {
+  for (const uint16_t each : numbers) ports.push_back({each, "route"});
+  return ports;
+}
+
+UsedPorts usedPorts(const std::string& id, const std::string& inspection) {
+  const std::string spec = catalog::specOf(id, inspection).value_or("{}");
+  const std::optional<ingress::Exposure> exposure = ingress::exposureOf(spec);
+  UsedPorts ports = exposure ? routedTcpPorts(*exposure) : UsedPorts();
+  const docker::CreateRequest request(spec);
+  for (const docker::PortBinding& each : request.portBindings()) {
     if (each.port.ends_with("/tcp"))
       ports.push_back(
           {static_cast<uint16_t>(std::strtoul(each.port.c_str(), nullptr, 10)), each.hostPort});
+  }
+  if (request.publishesAllPorts()) {
+    for (const uint16_t each : labels::routeSource(request, "").tcpPorts)
+      ports.push_back({each, ""});
   }
   return ports;
 }
@@ -76,8 +95,8 @@ base::Task<UsedPorts> probePorts(base::Loop& loop, std::string id, std::string i
 }
 
 // A published port may be unused, as that of a debugger is. A predecessor that was stopped is
-// assumed to have used one, and each port that another number replaces. Returns 0 if no port is
-// missing.
+// assumed to have used one, each port that another number replaces, and that of a new route.
+// Returns 0 if no port is missing.
 uint16_t missingPort(const UsedPorts& own, const UsedPorts& before, bool isStopped) {
   const auto has = [](const UsedPorts& all, const UsedPort& port) {
     return std::ranges::any_of(all, [&port](const UsedPort& each) {
@@ -90,7 +109,9 @@ uint16_t missingPort(const UsedPorts& own, const UsedPorts& before, bool isStopp
           !each.use.empty() && each.use == port.use && !has(own, each) && !has(before, port);
       return isReplaced ? each.isOpen || isStopped : each.isOpen && each.number == port.number;
     };
-    if (!port.isOpen && std::ranges::any_of(before, hasServed)) return port.number;
+    const bool isNewRoute = isStopped && port.use.starts_with("route ") &&
+                            std::ranges::count(before, port.use, &UsedPort::use) == 0;
+    if (!port.isOpen && (isNewRoute || std::ranges::any_of(before, hasServed))) return port.number;
   }
   const auto hasOpenPort = [](const UsedPorts& all) {
     return std::ranges::any_of(all, &UsedPort::isOpen);
