@@ -205,7 +205,23 @@ def test_an_edit_checks_the_port_of_a_new_route_and_those_of_publish_all(one):
 
 
 def test_an_edit_expects_no_connection_on_the_port_of_a_udp_route(one):
-    one.docker("run", "-d", "--init", "--name=web", "--label=io.drover.lb.dns.entrypoints=8153/udp",
-               "--label=io.drover.lb.dns.port=53", "--label=io.drover.update.deadline=6s", "busybox", "sleep", "1d")
+    one.docker("run", "-d", "--init", "--name=web", "--label=traefik.udp.routers.dns.entrypoints=8153/udp",
+               "--label=traefik.udp.services.dns.loadbalancer.server.port=53", "--label=traefik.enable=true",
+               "--label=io.drover.update.deadline=6s", "busybox", "sleep", "1d")
     drover(one, "container", "recreate", "web", "--env-add=A=1")
     assert "A=1" in inspect(one)["Config"]["Env"]
+
+
+def test_an_edit_keeps_a_network_that_carries_the_ports_and_routes(cluster, tmp_path):
+    one, two = cluster[:2]
+    one.docker("network", "create", "--internal", "inner")
+    one.docker("run", "-d", "--init", "--name=web", f"--label=io.drover.node={two.name}", "--publish=8144:80",
+               "--label=io.drover.lb.web.host=web.example", "busybox", "httpd", "-f")
+    for mode in ("inner", "host", "none"):
+        change = patch(tmp_path, {"HostConfig": {"NetworkMode": mode}})
+        assert "published ports need" in error(one, "container", "recreate", "web", *change)
+    change = patch(tmp_path, {"HostConfig": {"NetworkMode": "host", "PortBindings": None}})
+    assert "route needs" in error(one, "container", "recreate", "web", *change)
+    change = patch(tmp_path, {"HostConfig": {"NetworkMode": "inner", "PortBindings": None}})
+    drover(one, "container", "recreate", "web", *change)
+    assert list(inspect(one)["NetworkSettings"]["Networks"]) == ["inner"]

@@ -13,6 +13,7 @@
 #include "labels/protection_labels.h"
 #include "labels/update_labels.h"
 #include "workloads/rollouts/edit_checks.h"
+#include "workloads/rollouts/network_change.h"
 #include "workloads/rollouts/route_move.h"
 #include "workloads/rollouts/updated_spec.h"
 
@@ -152,6 +153,8 @@ base::Task<ContainerEdits::Edit> ContainerEdits::prepare(std::string container,
     throw base::ApiError(400, "the container's configuration would be larger than 64 KiB");
   if (const std::optional<RouteMove> move = findRouteMove(spec, edit.spec))
     throw base::ApiError(409, "the container " + move->text());
+  const std::string cutOff = co_await whyCutOff(c_, *located.node, spec, edit.spec);
+  if (!cutOff.empty()) throw base::ApiError(409, cutOff);
   const bool namesImage = edit.pulls || base::member(changes, "Image");
   // The containerd store forgets an image when a build replaces its tag.
   if (!namesImage && !image.done)
