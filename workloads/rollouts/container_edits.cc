@@ -1,5 +1,6 @@
 #include "workloads/rollouts/container_edits.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "base/url.h"
@@ -11,6 +12,7 @@
 #include "docker/merge_json.h"
 #include "docker/output_frames.h"
 #include "labels/protection_labels.h"
+#include "labels/storage_labels.h"
 #include "labels/update_labels.h"
 #include "workloads/rollouts/edit_checks.h"
 #include "workloads/rollouts/network_change.h"
@@ -37,6 +39,12 @@ std::string whyNotEdited(const docker::CreateRequest& spec) {
   if (labels::protectionOf(policy.labels) != docker::Protection::none)
     return "it is locked, or a system container";
   return {};
+}
+
+bool asksForFailover(const docker::CreateRequest& spec) {
+  return std::ranges::any_of(spec.labels(), [](const auto& each) {
+    return each.first == labels::maxLossLabel && each.second != "off";
+  });
 }
 
 // Throws base::ApiError. A value of the wrong type would erase the one that the container has.
@@ -145,6 +153,11 @@ base::Task<ContainerEdits::Edit> ContainerEdits::prepare(std::string container,
   const docker::CreateRequest edited(edit.spec);
   if (const std::string why = whyNotEdited(edited); !why.empty())
     throw base::ApiError(400, "the changes are not supported for the new container: " + why);
+  if (asksForFailover(edited) && !asksForFailover(docker::CreateRequest(spec)))
+    edit.warnings.emplace_back(
+        "a container cannot be edited while its volumes fail over; before the next edit, turn that "
+        "off on each volume's page, or with \"docker drover volume update --label-add "
+        "io.drover.failover.max-loss=off VOLUME\"");
   if (replacement_.fitsNode(spec, *located.node) &&
       !replacement_.fitsNode(edit.spec, *located.node))
     throw base::ApiError(409, "the new labels exclude node " + located.node->name +
