@@ -79,10 +79,12 @@ int listCertificates(Context& context) {
              {"HOSTS", &api::Certificate::hosts},
              {"EXPIRES", [](const api::Certificate& each) { return dateOf(each.notAfter); }},
              {"SOURCE", source}});
-  for (const api::CertificateOrder& order : report.orders)
+  for (const api::CertificateOrder& order : report.orders) {
+    if (order.state == "valid") continue;
     context.err << printable("ACME order for " + order.host + ": " + order.state +
                              (order.reason.empty() ? "" : ": " + order.reason))
                 << "\n";
+  }
   if (std::ranges::count(report.orders, "invalid", &api::CertificateOrder::state) > 0)
     context.err << "A failed order is repeated after a pause. \"docker drover cert retry HOST\" "
                    "repeats it now.\n";

@@ -33,6 +33,8 @@ def test_a_route_without_a_certificate_raises_an_alert_when_its_order_fails(clus
                what=lambda: str(orders(one)))
     assert orders(one)["lo_st.example"]["Reason"].startswith("the server refused the order: Order included DNS")
     tidy(cluster)
+    wait_until(lambda: "lo_st.example" not in orders(one))
+    assert "no route needs a certificate" in error(one, "cert", "retry", "lo_st.example")
 
 
 def test_a_failed_challenge_reports_the_reason_of_the_ca(cluster):
@@ -46,7 +48,7 @@ def test_a_failed_challenge_reports_the_reason_of_the_ca(cluster):
     assert orders(one)["astray.example"]["Reason"].startswith("the challenge failed: Failed to connect")
     one.host.run("curl", "-sf", "-d", '{"host":"astray.example"}', "http://127.0.0.1:8055/clear-a")
     assert "no ACME order" in error(one, "cert", "retry", "other.example")
-    drover(cluster[1], "cert", "retry", "astray.example")
+    drover(cluster[1], "cert", "retry", "ASTRAY.example")
     wait_until(lambda: orders(one)["astray.example"]["State"] == "valid", 90, 0.5, what=lambda: orders(one))
     assert "has not failed" in error(one, "cert", "retry", "astray.example")
     tidy(cluster)

@@ -101,7 +101,7 @@ function CertificateList(): ReactElement {
     <Loaded query={useRead<Certificates>("certificate", "/drover/certificates", { every: 10 })}>
       {({ Certificates, Orders }) => (
         <>
-          {Orders.map(({ Host, State, Reason }) => (
+          {Orders.filter(({ State }) => State !== "valid").map(({ Host, State, Reason }) => (
             <Warning key={Host}>
               {[`ACME order for ${Host}`, State, Reason].filter(Boolean).join(": ")}{" "}
               {State === "invalid" && <ActionButton action={retryCertificate(Host)} />}
