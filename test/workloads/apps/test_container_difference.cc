@@ -56,9 +56,26 @@ Test(container_difference, what_the_file_lacks_has_to_be_the_images) {
   const char* cases[][3] = {{"User", R"("1")", ""},
                             {"User", R"("2")", "another user"},
                             {"Cmd", R"(["run","--auth"])", "another command"},
+                            {"WorkingDir", R"("/")", ""},
+                            {"WorkingDir", R"("/srv")", "another working directory"},
+                            {"HostConfig.ReadonlyRootfs", "true", "another value of read_only"},
                             {"Entrypoint", R"(["sh"])", "another entrypoint"}};
   for (const auto& [path, value, expected] : cases) {
     const std::string changed = apps::JsonEdit(container).set(path, base::parseJson(value)).text();
     cr_expect_eq(apps::differenceFromContainer(service, changed, image, {}), expected, "%s", value);
+  }
+}
+
+Test(container_difference, a_memory_limit_must_not_shrink) {
+  const std::string service = R"({"Labels":{"com.docker.stack.image":"app"},
+      "TaskTemplate":{"Resources":{"Limits":{"MemoryBytes":64}}}})";
+  const char* cases[][2] = {
+      {"64", ""}, {"32", ""}, {"128", "a lower memory limit"}, {"0", "a lower memory limit"}};
+  for (const auto& [memory, expected] : cases) {
+    const std::string container = apps::JsonEdit(R"({"Image":"app"})")
+                                      .set("HostConfig.Memory", base::parseJson(memory))
+                                      .text();
+    cr_expect_eq(apps::differenceFromContainer(service, container, "{}", {}), expected, "%s",
+                 memory);
   }
 }

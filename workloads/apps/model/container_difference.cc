@@ -93,7 +93,27 @@ std::string differentProcess(const Json& task, const JsonEdit& container, const 
   if (differs(base::text(task, "User"), base::text(container.json(), "User"),
               base::text(defaults, "User")))
     return "another user";
+  const auto directory = [](const Json& object, const char* name) {
+    const std::string_view path = base::text(object, name);
+    return path.empty() ? std::string() : docker::cleanSource(path);
+  };
+  const std::string running = directory(container.json(), "WorkingDir"),
+                    wanted = directory(task, "Dir");
+  // The root directory is the default of an image that names none.
+  if ((running != "/" || !wanted.empty()) &&
+      differs(wanted, running, directory(defaults, "WorkingDir")))
+    return "another working directory";
   return {};
+}
+
+std::string differentLimit(const JsonEdit& service, const JsonEdit& container) {
+  const Json& host = container["HostConfig"];
+  if (base::isTrue(service["TaskTemplate.ContainerSpec"], "ReadOnly") !=
+      base::isTrue(host, "ReadonlyRootfs"))
+    return "another value of read_only";
+  const uint64_t wanted = base::number(service["TaskTemplate.Resources.Limits"], "MemoryBytes"),
+                 running = base::number(host, "Memory");
+  return wanted != 0 && (running == 0 || wanted < running) ? "a lower memory limit" : "";
 }
 
 std::string additionalPort(const JsonEdit& service, const docker::CreateRequest& container) {
@@ -183,7 +203,8 @@ std::string differenceFromContainer(const std::string& service, const std::strin
   for (const std::string& each :
        {differentProcess(task, running, defaults), differentVariable(task, running, defaults),
         differentLabel(task, running, defaults), unpublishedPort(spec, request),
-        additionalPort(spec, request), missingMount(task, request, volumes)}) {
+        additionalPort(spec, request), missingMount(task, request, volumes),
+        differentLimit(spec, running)}) {
     if (!each.empty()) return each;
   }
   return {};
