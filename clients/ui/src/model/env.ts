@@ -43,7 +43,7 @@ export function parseEnv(
 }
 
 function refersTo(value: string | undefined, name: string): boolean {
-  return [...(value ?? "").matchAll(variable)].some(([, used]) => used === name);
+  return [...(value ?? "").matchAll(/\$\{?(\w+)/g)].some(([, used]) => used === name);
 }
 
 /** Reads a form's text. A reference that a variable has `before` stays, because it may mean a stack's variable. */

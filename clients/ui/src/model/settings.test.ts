@@ -301,6 +301,7 @@ test("a .env means the same when it is pasted again, and a value keeps its own r
     OWN: "${PW}/b",
   });
   expect(() => editedEnv("PW=two\nURL=u:${PW}", { PW: "${PW}", URL: "u:${PW}" })).toThrow("URL would keep");
+  expect(() => editedEnv("PW=two\nURL=u:$PW", { PW: "$PW", URL: "u:$PW" })).toThrow("URL would keep");
   const withDefault = { PW: "${PW:-dev}", URL: "u:${PW:-dev}" };
   expect(() => editedEnv("PW=two\nURL=u:${PW:-dev}", withDefault)).toThrow("URL would keep");
   const zones = { TZ: "UTC", LOG: "${TZ:-Berlin}" };
