@@ -310,6 +310,13 @@ test("a .env means the same when it is pasted again, and a value keeps its own r
   expect(edit(passing, "environment", { URL: "u:${PW}" })).toContain('"u:${PW}"');
 });
 
+test("a job's command leaves its variables to the container", () => {
+  const file = `${head}    environment: ["PW=\${PW}", "URL=\${HOST}/a"]\n`;
+  const job = (command: string) => edit(file, "labels", { "io.drover.cron.command": command });
+  expect(job("dump -p${PW} ${HOME}")).toContain('"dump -p$${PW} $${HOME}"');
+  expect(() => job("dump -h ${HOST}")).toThrow("Add HOST under Variables");
+});
+
 test("the routes of one domain change together", () => {
   const lb = <T>(entries: Record<string, T>) =>
     Object.fromEntries(Object.entries(entries).map(([key, value]) => [`io.drover.lb.${key}`, value]));

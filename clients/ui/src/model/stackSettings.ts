@@ -183,6 +183,18 @@ function withVolumeKeys(saved: Source, changes: Changes, { stack }: KnownVolumes
   );
 }
 
+/** Leaves a command's variables to the container's shell. Compose would write their values into a label, which viewers can read. */
+function jobCommand(command: string, earlier: string, files: string, environment: Texts): string {
+  for (const [, name = ""] of command.matchAll(/\$\{(\w+)\}/g)) {
+    const isOfStack = literal(` \${${name}}`, earlier, files) !== literal(` \${${name}}`, earlier);
+    if (isOfStack && !(name in environment))
+      throw new Error(
+        `The command gets the container's variables, not the stack's. Add ${name} under Variables first.`,
+      );
+  }
+  return literal(command, earlier);
+}
+
 /** Returns the files after the changes of one part. A new value goes into the service's last file. */
 export function editSettings(
   saved: Source,
@@ -221,9 +233,13 @@ export function editSettings(
     for (const key of [...added, ...removed]) {
       const value = changes[key] ?? null;
       const path = pathOf(part === "labels" && ownsLabel(ownLabels, key) ? "deploy.labels" : part);
-      (value === null ? inAll : inLast)((text) =>
-        changeEntries(text, path, { [key]: value && literal(value, earlierOf(key), all) }),
-      );
+      const own = earlierOf(key);
+      const written =
+        value &&
+        (key === "io.drover.cron.command"
+          ? jobCommand(value, own, all, entriesOfService(saved, service, ["environment"]))
+          : literal(value, own, all));
+      (value === null ? inAll : inLast)((text) => changeEntries(text, path, { [key]: written }));
     }
   } else if (part === "limits") {
     for (const [key, value] of Object.entries(changes)) {
