@@ -27,6 +27,7 @@
 #include "ingress/haproxy/guard_script.h"
 #include "ingress/haproxy/haproxy_socket.h"
 #include "ingress/haproxy/old_workers.h"
+#include "ingress/haproxy/orphans.h"
 #include "ingress/haproxy/postgres_script.h"
 #include "ingress/haproxy/runtime_updates.h"
 #include "ingress/ports/host_ports.h"
@@ -385,8 +386,11 @@ void limitOldWorkers(const HaproxyOrder& order, const Files& files, HaproxyDone&
 void apply(HaproxyOrder& order, HaproxyDone& before, HaproxyDone& done) {
   const Clock::time_point began = Clock::now();
   const Files files(order.directory);
-  if (std::filesystem::create_directories(order.directory))
+  if (std::filesystem::create_directories(order.directory)) {
     std::filesystem::permissions(order.directory, std::filesystem::perms::owner_all);
+    if (endOrphanedHaproxy(files.master))
+      done.problems.emplace_back("ended the HAProxy of a state directory that was deleted");
+  }
   HaproxySettings settings = settingsOf(order, files);
   const std::optional<std::string> running = runningStructure(files);
   // A busy HAProxy still has its ports and its connections.

@@ -137,6 +137,7 @@ def test_a_selector_gives_a_member_no_share_of_a_protected_container(cluster, me
 def test_removing_the_former_identity_of_a_host_leaves_its_routes(cluster):  # noqa: F811
     one, two, _ = cluster
     serve(one.api, "site", f"--env=constraint:node=={two.name}", **own_route("site"))
+    wait_until(lambda: responses(two, "site.test") == {"site"}, 30)  # its HAProxy outlives the state
     former = two.id()
     two.kill_hard()
     shutil.rmtree(two.state)
