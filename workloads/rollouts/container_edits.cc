@@ -12,11 +12,11 @@
 #include "docker/merge_json.h"
 #include "docker/output_frames.h"
 #include "labels/protection_labels.h"
+#include "labels/route_move.h"
 #include "labels/storage_labels.h"
 #include "labels/update_labels.h"
 #include "workloads/rollouts/edit_checks.h"
 #include "workloads/rollouts/network_change.h"
-#include "workloads/rollouts/route_move.h"
 #include "workloads/rollouts/updated_spec.h"
 
 namespace rollouts {
@@ -164,7 +164,7 @@ base::Task<ContainerEdits::Edit> ContainerEdits::prepare(std::string container,
                                   ", but an edit keeps a container on its node");
   if (edit.spec.size() > catalog::maxSpecSize)
     throw base::ApiError(400, "the container's configuration would be larger than 64 KiB");
-  if (const std::optional<RouteMove> move = findRouteMove(spec, edit.spec))
+  if (const std::optional<labels::RouteMove> move = labels::findRouteMove(spec, edit.spec))
     throw base::ApiError(409, "the container " + move->text());
   const std::string cutOff = co_await whyCutOff(c_, *located.node, spec, edit.spec);
   if (!cutOff.empty()) throw base::ApiError(409, cutOff);

@@ -14,9 +14,9 @@
 #include "ingress/routing/backend_probe.h"
 #include "labels/decode.h"
 #include "labels/problem.h"
+#include "labels/route_move.h"
 #include "labels/update_labels.h"
 #include "workloads/apps/route_changes.h"
-#include "workloads/rollouts/route_move.h"
 
 namespace rollouts {
 namespace {
@@ -168,8 +168,9 @@ std::vector<std::string> replicasOf(const catalog::Context& c, const labels::Lab
 }
 
 // Returns the route that a new image has moved away from a port that it still exposes.
-std::optional<RouteMove> abandonedRoute(const std::string& before, const std::string& after) {
-  const std::optional<RouteMove> move = findRouteMove(before, after);
+std::optional<labels::RouteMove> abandonedRoute(const std::string& before,
+                                                const std::string& after) {
+  const std::optional<labels::RouteMove> move = labels::findRouteMove(before, after);
   if (!move) return std::nullopt;
   const std::vector<uint16_t> exposed =
       labels::routeSource(docker::CreateRequest(after), "").tcpPorts;
@@ -222,7 +223,7 @@ base::Task<Readiness> checkReadiness(catalog::Context& c, const ingress::Balance
     const bool isStopped =
         !base::isTrue(base::child(base::parseJson(earlier.body), "State"), "Running");
     const std::string spec = catalog::specOf(container, found.body).value_or("{}");
-    const std::optional<RouteMove> move =
+    const std::optional<labels::RouteMove> move =
         abandonedRoute(catalog::specOf(predecessor.id, earlier.body).value_or("{}"), spec);
     if (move && std::ranges::count(predecessor.openPorts, move->from) > 0)
       co_return Readiness{failed, move->text()};

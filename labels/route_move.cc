@@ -1,4 +1,4 @@
-#include "workloads/rollouts/route_move.h"
+#include "labels/route_move.h"
 
 #include <algorithm>
 #include <map>
@@ -7,17 +7,17 @@
 #include "labels/problem.h"
 #include "labels/routes.h"
 
-namespace rollouts {
+namespace labels {
 namespace {
 
 // Returns the container's port for each service of its routes.
-std::map<std::string, uint16_t> routedPorts(const labels::RouteSource& source) {
+std::map<std::string, uint16_t> routedPorts(const RouteSource& source) {
   std::map<std::string, uint16_t> ports;
   try {
-    for (const labels::RoutedService& each : labels::routesOf(source).services) {
+    for (const RoutedService& each : routesOf(source).services) {
       if (each.isOwn()) ports[each.name] = each.port;
     }
-  } catch (const labels::Problem&) {
+  } catch (const Problem&) {
     return {};  // the create reports it
   }
   return ports;
@@ -32,8 +32,8 @@ std::string RouteMove::text() const {
 }
 
 std::optional<RouteMove> findRouteMove(std::string_view before, std::string_view after) {
-  const labels::RouteSource old = labels::routeSource(docker::CreateRequest(before), "container");
-  labels::RouteSource edited = labels::routeSource(docker::CreateRequest(after), "container");
+  const RouteSource old = routeSource(docker::CreateRequest(before), "container");
+  RouteSource edited = routeSource(docker::CreateRequest(after), "container");
   edited.tcpPorts.insert(edited.tcpPorts.end(), old.tcpPorts.begin(), old.tcpPorts.end());
   std::ranges::sort(edited.tcpPorts);
   const auto former = routedPorts(old), wanted = routedPorts(edited);
@@ -46,4 +46,4 @@ std::optional<RouteMove> findRouteMove(std::string_view before, std::string_view
   return std::nullopt;
 }
 
-}  // namespace rollouts
+}  // namespace labels

@@ -8,7 +8,7 @@
 #include <string>
 #include <string_view>
 
-namespace rollouts {
+namespace labels {
 
 struct RouteMove {
   uint16_t from = 0, to = 0;
@@ -20,4 +20,4 @@ struct RouteMove {
 // and another image may replace them on purpose.
 std::optional<RouteMove> findRouteMove(std::string_view before, std::string_view after);
 
-}  // namespace rollouts
+}  // namespace labels
