@@ -1,6 +1,5 @@
 #include "labels/route_move.h"
 
-#include <algorithm>
 #include <map>
 
 #include "docker/create_request.h"
@@ -34,8 +33,6 @@ std::string RouteMove::text() const {
 std::optional<RouteMove> findRouteMove(std::string_view before, std::string_view after) {
   const RouteSource old = routeSource(docker::CreateRequest(before), "container");
   RouteSource edited = routeSource(docker::CreateRequest(after), "container");
-  edited.tcpPorts.insert(edited.tcpPorts.end(), old.tcpPorts.begin(), old.tcpPorts.end());
-  std::ranges::sort(edited.tcpPorts);
   const auto former = routedPorts(old), wanted = routedPorts(edited);
   edited.tcpPorts = old.tcpPorts;
   const auto withFormerPorts = routedPorts(edited);

@@ -16,8 +16,7 @@ struct RouteMove {
   std::string text() const;
 };
 
-// Considers only the ports that the spec `after` adds. A create request lacks those of its image,
-// and another image may replace them on purpose.
+// Both are create requests whose ExposedPorts include those of their image.
 std::optional<RouteMove> findRouteMove(std::string_view before, std::string_view after);
 
 }  // namespace labels

@@ -225,3 +225,10 @@ def test_an_edit_keeps_a_network_that_carries_the_ports_and_routes(cluster, tmp_
     change = patch(tmp_path, {"HostConfig": {"NetworkMode": "inner", "PortBindings": None}})
     drover(one, "container", "recreate", "web", *change)
     assert list(inspect(one)["NetworkSettings"]["Networks"]) == ["inner"]
+
+
+def test_removing_a_published_port_does_not_move_a_route(one, tmp_path):
+    one.docker("run", "-d", "--init", "--name=web", "--label=io.drover.lb.web.host=web.example", "--publish=8145:3000",
+               "--publish=127.0.0.1:9100:9100", "busybox", "sh", "-c", "httpd -p 9100; httpd -f -p 3000")
+    change = patch(tmp_path, {"ExposedPorts": {"3000/tcp": None}, "HostConfig": {"PortBindings": {"3000/tcp": None}}})
+    assert "from port 3000 to port 9100" in error(one, "container", "recreate", "web", *change)

@@ -15,6 +15,7 @@
 #include "labels/route_move.h"
 #include "labels/storage_labels.h"
 #include "labels/update_labels.h"
+#include "workloads/apps/model/json_edit.h"
 #include "workloads/rollouts/edit_checks.h"
 #include "workloads/rollouts/network_change.h"
 #include "workloads/rollouts/updated_spec.h"
@@ -39,6 +40,14 @@ std::string whyNotEdited(const docker::CreateRequest& spec) {
   if (labels::protectionOf(policy.labels) != docker::Protection::none)
     return "it is locked, or a system container";
   return {};
+}
+
+std::string withPortsOfImage(const std::string& spec, const std::string& image) {
+  apps::JsonEdit request(spec);
+  const apps::JsonEdit inspected(image);
+  for (const auto& [port, value] : apps::membersOf(inspected["Config.ExposedPorts"]))
+    request.setMember("ExposedPorts", port, *value);
+  return request.text();
 }
 
 bool asksForFailover(const docker::CreateRequest& spec) {
@@ -164,7 +173,8 @@ base::Task<ContainerEdits::Edit> ContainerEdits::prepare(std::string container,
                                   ", but an edit keeps a container on its node");
   if (edit.spec.size() > catalog::maxSpecSize)
     throw base::ApiError(400, "the container's configuration would be larger than 64 KiB");
-  if (const std::optional<labels::RouteMove> move = labels::findRouteMove(spec, edit.spec))
+  // The ports of another image are not known yet, so readiness checks them.
+  if (const auto move = labels::findRouteMove(spec, withPortsOfImage(edit.spec, image.body)))
     throw base::ApiError(409, "the container " + move->text());
   const std::string cutOff = co_await whyCutOff(c_, *located.node, spec, edit.spec);
   if (!cutOff.empty()) throw base::ApiError(409, cutOff);

@@ -167,14 +167,16 @@ std::vector<std::string> replicasOf(const catalog::Context& c, const labels::Lab
   return ids;
 }
 
-// Returns the route that a new image has moved away from a port that it still exposes.
+// Returns the route that a new image has moved, unless it has replaced the route's port by a new
+// one.
 std::optional<labels::RouteMove> abandonedRoute(const std::string& before,
                                                 const std::string& after) {
   const std::optional<labels::RouteMove> move = labels::findRouteMove(before, after);
-  if (!move) return std::nullopt;
-  const std::vector<uint16_t> exposed =
-      labels::routeSource(docker::CreateRequest(after), "").tcpPorts;
-  return std::ranges::count(exposed, move->from) > 0 ? move : std::nullopt;
+  const auto exposes = [](const std::string& spec, uint16_t port) {
+    return std::ranges::count(labels::routeSource(docker::CreateRequest(spec), "").tcpPorts, port) >
+           0;
+  };
+  return move && (exposes(after, move->from) || exposes(before, move->to)) ? move : std::nullopt;
 }
 
 }  // namespace
