@@ -232,3 +232,9 @@ def test_removing_a_published_port_does_not_move_a_route(one, tmp_path):
                "--publish=127.0.0.1:9100:9100", "busybox", "sh", "-c", "httpd -p 9100; httpd -f -p 3000")
     change = patch(tmp_path, {"ExposedPorts": {"3000/tcp": None}, "HostConfig": {"PortBindings": {"3000/tcp": None}}})
     assert "from port 3000 to port 9100" in error(one, "container", "recreate", "web", *change)
+
+
+def test_a_container_on_the_network_of_the_host_gets_no_route(one):
+    one.docker("run", "-d", "--init", "--name=web", "--network=host", "busybox", "sleep", "1d")
+    route = "--label-add=io.drover.lb.web.host=web.example"
+    assert "route needs" in error(one, "container", "recreate", "web", route)

@@ -41,25 +41,36 @@ base::Task<Carries> carriedByAll(catalog::Context& c, cluster::Node node,
   co_return most;
 }
 
+bool publishesPorts(const docker::CreateRequest& spec) {
+  return !spec.portBindings().empty() || spec.publishesAllPorts();
+}
+
+bool hasRoute(const std::string& spec) {
+  std::optional<ingress::Exposure> exposure = ingress::exposureOf(spec);
+  if (!exposure) return false;
+  exposure->checked = 0;  // a health check is no route
+  return !ingress::portsOf(*exposure).empty();
+}
+
 }  // namespace
 
 base::Task<std::string> whyCutOff(catalog::Context& c, cluster::Node node, std::string before,
                                   std::string after) {
   const docker::CreateRequest original(before), edited(after);
-  if (original.networks() == edited.networks()) co_return "";
+  const bool addsPorts = publishesPorts(edited) && !publishesPorts(original);
+  const bool addsRoute = hasRoute(after) && !hasRoute(before);
+  if (original.networks() == edited.networks() && !addsPorts && !addsRoute) co_return "";
   const Carries earlier = co_await carriedByAll(c, node, original.networks());
   const Carries later = co_await carriedByAll(c, node, edited.networks());
-  if (later >= earlier) co_return "";
-  if (earlier == Carries::publishedPorts &&
-      (!edited.portBindings().empty() || edited.publishesAllPorts()))
+  // What was cut off before does not prevent an edit.
+  if (later < Carries::publishedPorts && publishesPorts(edited) &&
+      (addsPorts || earlier == Carries::publishedPorts))
     co_return "the container's published ports need a bridge or overlay network that is not "
-              "internal; keep such a network, or remove the ports first";
-  std::optional<ingress::Exposure> exposure = ingress::exposureOf(after);
-  if (later != Carries::nothing || !exposure) co_return "";
-  exposure->checked = 0;  // a health check is no route
-  if (ingress::portsOf(*exposure).empty()) co_return "";
-  co_return "the container's route needs a bridge or overlay network; keep such a network, or "
-            "remove the route first";
+              "internal; give it such a network, or remove the ports";
+  if (later == Carries::nothing && hasRoute(after) && (addsRoute || earlier != Carries::nothing))
+    co_return "the container's route needs a bridge or overlay network; give it such a network, or "
+              "remove the route";
+  co_return "";
 }
 
 }  // namespace rollouts

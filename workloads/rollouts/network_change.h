@@ -1,6 +1,6 @@
 #pragma once
 
-// Finds an edit of a container's networks that would cut off its published ports or its routes.
+// Finds an edit after which a container's networks cannot carry its published ports or its routes.
 
 #include <string>
 
