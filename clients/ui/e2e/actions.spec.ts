@@ -197,18 +197,15 @@ test("a rebalance shows its moves, and needs a confirmation for containers witho
   const others = [nodeName(2), nodeName(3)];
   const containers = () => docker("ps", "--quiet", "--filter", "name=crowded-");
   for (const node of others) await docker("node", "update", "--availability=pause", node);
-  for (const name of names) await sleeper(name);
+  // With reservations, the first node is the fullest wherever the tasks of the shop run.
+  for (const name of names) await sleeper(name, "--label", "io.drover.reserve=cpus=0.1");
   for (const node of others) await docker("node", "update", "--availability=active", node);
   const before = await containers();
   await page.goto("nodes");
   const dialog = await fromMenu(page, "Rebalance");
   await expect(dialog).toContainText("No container would move");
-  // Placement ranks the nodes by their load first, and the lab's hosts sample theirs at different times.
-  await expect(async () => {
-    await dialog.getByLabel("Also move containers without the label").uncheck();
-    await dialog.getByLabel("Also move containers without the label").check();
-    await expect(dialog).toContainText(new RegExp(`crowded-\\dMoves from ${nodeName(1)}`), { timeout: 5000 });
-  }).toPass({ timeout: 60_000 });
+  await dialog.getByLabel("Also move containers without the label").check();
+  await expect(dialog).toContainText(new RegExp(`crowded-\\dMoves from ${nodeName(1)}`));
   await page.screenshot({ path: "test-results/screens/rebalance.png" });
   await submit(page, "Rebalance");
   await expect(dialog.getByLabel(/^Recreate/)).toBeFocused();
