@@ -14,21 +14,6 @@ constexpr size_t maxPem = 64 * 1024;  // bytes of a chain with its key
 constexpr size_t maxShownName = 64;
 constexpr int64_t maxClockSkew = 60;  // seconds
 
-// An order stays in the store when its route is removed, or gets an uploaded certificate.
-std::set<std::string> hostsToOrder(const Balancer& balancer, const CertificateOrders& orders) {
-  std::set<std::string> renewable;
-  for (const auto& [host, order] : orders.orders()) {
-    if (!order.issued.server.empty()) renewable.insert(host);
-  }
-  return balancer.withoutCertificate(renewable);
-}
-
-base::Task<> retryOrder(const Balancer& balancer, CertificateOrders& orders, std::string host) {
-  if (orders.orders().contains(host) && !hostsToOrder(balancer, orders).contains(host))
-    throw base::ApiError(409, "no route needs a certificate for " + host);
-  co_await orders.retry(host);
-}
-
 api::Certificates listCertificates(const catalog::ObjectStore& store, const Balancer& balancer,
                                    const CertificateOrders& orders) {
   const std::map<std::string, SharedCertificate> shared = store.list(certificateKind);
@@ -37,7 +22,7 @@ api::Certificates listCertificates(const catalog::ObjectStore& store, const Bala
     const bool isShared = shared.contains(std::filesystem::path(each.file).stem());
     all.certificates.push_back({each.name, isShared ? "" : each.file, each.hosts, each.until});
   }
-  const std::set<std::string> needed = hostsToOrder(balancer, orders);
+  const std::set<std::string> needed = orders.neededHosts();
   for (const auto& [host, order] : orders.orders()) {
     if (order.state == "invalid" && !needed.contains(host)) continue;
     all.orders.push_back({host, std::string(order.state), std::string(order.challenge),
@@ -88,9 +73,7 @@ void addCertificateRoutes(catalog::Context& c, const Balancer& balancer,
       [&](const auto&, const auto& body) { return createCertificate(c.store, body); });
   c.routes.add({"POST", "/drover/certificates/{host}/retry", "certificate.create",
                 catalog::Target::none, "Repeats a failed ACME order now."},
-               [&](const auto& request) {
-                 return retryOrder(balancer, orders, base::lowered(request.object));
-               });
+               [&](const auto& request) { return orders.retry(base::lowered(request.object)); });
   c.routes.add({"DELETE", "/drover/certificates/{name}", "certificate.remove",
                 catalog::Target::none, "Removes a stored certificate."},
                [&](const auto& request) { return removeCertificate(c.store, request.object); });

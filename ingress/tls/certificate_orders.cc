@@ -133,8 +133,20 @@ base::Task<bool> CertificateOrders::write(std::string host, Order& order) {
   co_return true;
 }
 
+std::set<std::string> CertificateOrders::neededHosts() const {
+  std::set<std::string> outdated = issuedByOtherServers();
+  // Only the leader knows whether the server has asked for an early renewal.
+  for (const auto& [host, order] : orders_) {
+    if (order.server == parts_.server.url && order.issued.server == order.server)
+      outdated.insert(host);
+  }
+  return parts_.wanted(outdated);
+}
+
 base::Task<> CertificateOrders::retry(std::string host) {
   if (!orders_.contains(host)) throw base::ApiError(404, "no ACME order for " + host);
+  if (!neededHosts().contains(host))
+    throw base::ApiError(409, "no route needs a certificate for " + host);
   auto endPause = [&host](std::optional<Order>& stored) {
     if (!stored || stored->state != "invalid")
       throw base::ApiError(409, "the last ACME order for " + host + " has not failed");

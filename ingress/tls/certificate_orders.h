@@ -70,6 +70,9 @@ class CertificateOrders {
     } issued = {};
   };
   const std::map<std::string, Order>& orders() const { return orders_; }  // by host
+  // The hosts whose failed orders still matter. An order stays in the store when its route is
+  // removed, or when its host has a certificate from elsewhere.
+  std::set<std::string> neededHosts() const;
   // Ends the pause after a failed order. Throws base::ApiError.
   base::Task<> retry(std::string host);
 
