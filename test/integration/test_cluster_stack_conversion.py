@@ -1,5 +1,7 @@
 """A dry run with `without-project` says whether a stack can replace a running Compose project."""
 
+import pytest
+
 from harness.access import ACCESS_ARGS, account
 from harness.cluster import run_on
 from harness.engine import wait_until
@@ -153,3 +155,32 @@ def test_a_project_with_a_locked_container_is_refused(start_node, tmp_path):
                              {"Files": {"compose.yaml": file}})
     node.direct.docker("rm", "--force", "held-db-1")
     assert "held-db-1" in response.message and "lock" in response.message
+
+
+@pytest.mark.parametrize("ports, moved_to", [("expose: [3000]", 80), ("ports: ['8102:3000']", 80),
+                                             ("ports: ['8102:3000', '127.0.0.1:9101:9100']", 9100)])
+def test_a_route_keeps_the_port_that_compose_gave_it(start_node, tmp_path, ports, moved_to):
+    node = start_node(1)
+    text = f"""services:
+  web:
+    image: busybox
+    init: true
+    command: httpd -f -p 3000
+    {ports}
+    labels:
+      - io.drover.lb.web.host=shop.example
+"""
+    (tmp_path / "compose.yaml").write_text(text)
+    node.docker("compose", "--project-directory", tmp_path, "-p", "shop", "up", "--detach")
+    node.init()
+
+    def plan(more, stack="shop", query="&without-project=1"):
+        route = f"/drover/stacks/{stack}/deploy?dry-run=1&resolve-image=never{query}"
+        return node.api.post(route, {"Files": {"compose.yaml": text + more}})
+
+    assert f"would move from port 3000 to port {moved_to}," in plan("").message
+    assert "the additional label" in plan("      - io.drover.lb.web.port=3001").message
+    assert plan("      - io.drover.lb.web.port=3000").status == 200
+    node.docker("compose", "--project-directory", tmp_path, "-p", "shop", "down")
+    warnings = str(plan("", "other", "").json()["Warnings"])
+    assert ("uses port 9100 instead of 3000" in warnings) == (moved_to == 9100)

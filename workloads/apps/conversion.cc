@@ -12,6 +12,7 @@
 #include "workloads/apps/model/container_difference.h"
 #include "workloads/apps/model/json_edit.h"
 #include "workloads/apps/model/renamed_container.h"
+#include "workloads/apps/model/route_ports.h"
 #include "workloads/apps/model/writers.h"
 
 namespace apps {
@@ -124,6 +125,18 @@ void requireSameNetworks(const std::string& service, const ProjectContainer& con
   }
 }
 
+void requireSameRoutePorts(const std::string& service, const ProjectContainer& container,
+                           const std::string& image) {
+  const auto move = routeMoveFromContainer(JsonEdit(service), container.spec, JsonEdit(image));
+  if (!move) return;
+  throw base::ApiError(
+      409, "the route of service " + container.service + " would move from port " +
+               std::to_string(move->from) + " to port " + std::to_string(move->to) +
+               ", because a stack does not take it from expose or ports; add the route's "
+               "port to the file as a label, such as io.drover.lb.NAME.port=" +
+               std::to_string(move->from));
+}
+
 // A stack applies the parts of `deploy` that Compose ignores.
 void requireSameDeployKeys(const std::string& service, const ProjectContainer& container) {
   const JsonEdit spec(service), running(container.spec);
@@ -230,6 +243,7 @@ base::Task<> refuseDifferentProject(const Site& site, std::string project,
                    .append("; use the files that it was started from, with their .env. If the "
                            "files have changed, run \"docker compose up -d\" first"));
     requireSameDeployKeys(service->second, each);
+    requireSameRoutePorts(service->second, each, image.body);
     requireRemovable(each);
     requireSameNetworks(service->second, each);
     requireUnusedByOthers(c, project, each);

@@ -7,6 +7,7 @@
 #include "docker/image_reference.h"
 #include "docker/loopback_address.h"
 #include "docker/mount_source.h"
+#include "labels/routes.h"
 #include "workloads/apps/model/json_edit.h"
 #include "workloads/apps/model/specs.h"
 
@@ -59,9 +60,14 @@ std::string differentLabel(const Json& task, const JsonEdit& container, const Js
   const Labels wanted = textMembers(base::child(task, "Labels")),
                running = textMembers(container["Labels"]),
                defaults = textMembers(image["Config.Labels"]);
+  // A stack may need a label for the port that the container's routes have by default.
+  const std::vector<uint16_t> exposed =
+      labels::routeSource(docker::CreateRequest(container.text()), "").tcpPorts;
+  const std::string defaultPort = std::to_string(exposed.empty() ? 80 : exposed.front());
   for (const auto& [key, value] : wanted) {
     if (!running.contains(key)) {
-      if (configuresRoute(key)) return "the additional label " + key;
+      if (configuresRoute(key) && !(key.ends_with(".port") && value == defaultPort))
+        return "the additional label " + key;
     } else if (isComparedLabel(key) && running.at(key) != value && !hasTemplateBraces(value)) {
       return "another value of the label " + key;
     }

@@ -8,6 +8,7 @@
 #include "base/size.h"
 #include "labels/update_labels.h"
 #include "workloads/apps/model/mapping_parts.h"
+#include "workloads/apps/model/route_ports.h"
 #include "workloads/services/spec/scheduled_jobs.h"
 #include "workloads/services/spec/task_files.h"
 
@@ -52,8 +53,14 @@ class ServiceMapper {
     mapNetworks();
     mapPorts();
     mapLabels(mapMounts(mapping_, service_, key_, spec_));
+    if (const auto move = routeMoveToNodePort(spec_, service_.take("expose")))
+      mapping_.warn(
+          service_,
+          "its route uses port " + std::to_string(move->to) + " instead of " +
+              std::to_string(move->from) +
+              ", unless the image exposes a lower one; set the route's port with a label");
     // These have done their work in Compose, or have no meaning on a network of the stack.
-    for (const char* key : {"profiles", "env_file", "label_file", "extends", "expose", "attach"})
+    for (const char* key : {"profiles", "env_file", "label_file", "extends", "attach"})
       service_.take(key);
     for (const char* key : {"develop", "domainname", "mac_address", "external_links"}) {
       if (!service_.take(key).IsNull())

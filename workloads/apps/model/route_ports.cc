@@ -1,0 +1,58 @@
+#include "workloads/apps/model/route_ports.h"
+
+namespace apps {
+namespace {
+
+void exposePort(JsonEdit& request, const std::string& port) {
+  request.setMember("ExposedPorts", port, JsonEdit().json());
+}
+
+std::string targetOfServicePort(const Json& port) {
+  const std::string protocol(base::text(port, "Protocol"));
+  return std::to_string(base::number(port, "TargetPort")) + "/" +
+         (protocol.empty() ? "tcp" : protocol);
+}
+
+// Returns what decides a task's routes, as a create request.
+JsonEdit routedPartOfTask(const JsonEdit& service) {
+  Labels all = textMembers(service["TaskTemplate.ContainerSpec.Labels"]);
+  const JsonEdit host(std::string(
+      base::text(service["TaskTemplate.ContainerSpec.Labels"], "io.drover.host-config")));
+  all.merge(textMembers(service["Labels"]));
+  JsonEdit request;
+  request.setLabels("Labels", all)
+      .setTexts("Env", base::texts(service["TaskTemplate.ContainerSpec"], "Env"));
+  for (const Json& port : base::elements(service["EndpointSpec.Ports"])) {
+    if (base::text(port, "PublishMode") == "host") exposePort(request, targetOfServicePort(port));
+  }
+  for (const auto& each : membersOf(host["PortBindings"])) exposePort(request, each.first);
+  return request;
+}
+
+}  // namespace
+
+std::optional<labels::RouteMove> routeMoveFromContainer(const JsonEdit& service,
+                                                        const std::string& container,
+                                                        const JsonEdit& image) {
+  // Without the image's ports, every route on one of them would seem to move.
+  if (image["Config"].IsNull()) return std::nullopt;
+  JsonEdit task = routedPartOfTask(service);
+  for (const auto& each : membersOf(image["Config.ExposedPorts"])) exposePort(task, each.first);
+  JsonEdit earlier(task.text());
+  earlier.erase("ExposedPorts");
+  const JsonEdit running(container);
+  for (const auto& each : membersOf(running["ExposedPorts"])) exposePort(earlier, each.first);
+  return labels::findRouteMove(earlier.text(), task.text());
+}
+
+std::optional<labels::RouteMove> routeMoveToNodePort(const JsonEdit& service, const Json& expose) {
+  const JsonEdit task = routedPartOfTask(service);
+  if (task["ExposedPorts"].IsNull()) return std::nullopt;
+  JsonEdit container(task.text());
+  for (const Json& port : base::elements(service["EndpointSpec.Ports"]))
+    exposePort(container, targetOfServicePort(port));
+  for (const Json& port : base::elements(expose)) exposePort(container, plainText(port));
+  return labels::findRouteMove(container.text(), task.text());
+}
+
+}  // namespace apps
