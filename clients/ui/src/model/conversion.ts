@@ -16,7 +16,7 @@ import {
   sourceOf,
   type Source,
 } from "./project";
-import { filesOfService, keysOf, meansVolume, readSettings } from "./stackSettings";
+import { composeFilesOf, filesOfService, keysOf, meansVolume, readSettings } from "./stackSettings";
 
 interface Project {
   name: string;
@@ -109,8 +109,14 @@ function adaptService(source: Source, project: string, service: string, containe
     }
   }
   const nodes = new Set(containers.map((each) => each.Node?.Name));
+  const deviceOf = (key: string) =>
+    composeFilesOf(source)
+      .map((name) => readValue(files[name] ?? "", ["volumes", key, "driver_opts", "device"]))
+      .findLast(Boolean);
   const isTied =
     mounts.some((each) => each.Type === "bind" || containers.length > 1) ||
+    // A directory or a disk of the host. A share begins with ":" or "//".
+    written.some((each) => /^([.~$]|\/(?!\/))/.test(String(deviceOf(each.source)))) ||
     (container.Ports ?? []).some(({ IP = "" }) => !["", "0.0.0.0", "::"].includes(IP)) ||
     ["network_mode", "devices", "extra_hosts"].some(has);
   if (isTied && nodes.size === 1 && container.Node) {

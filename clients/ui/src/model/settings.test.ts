@@ -142,6 +142,20 @@ describe("a converted project", () => {
     adaptedSource({ "compose.yaml": text }, "shop", containers).Files["compose.yaml"];
   const volume = (Name: string, Destination: string) => ({ Type: "volume", Name, Destination, RW: true });
 
+  test("stays on its node if a volume is a directory of that host", () => {
+    const isPinned = (device: string) =>
+      adapt(
+        `${head}    volumes: [data:/data]\nvolumes:\n  data:\n    driver_opts: {device: "${device}"}\n`,
+        container([volume("shop_data", "/data")]),
+      )?.includes("node.hostname ==");
+    expect(["/srv/db", "${PWD}/db", ":/export", "//nas/db"].map(isPinned)).toEqual([
+      true,
+      true,
+      false,
+      false,
+    ]);
+  });
+
   test("keeps a file whose volumes the stack finds", () => {
     const text = `${head}    volumes: [data:/data]\nvolumes:\n  data:\n`;
     expect(adapt(text, container([volume("shop_data", "/data")]))).toBe(text);
