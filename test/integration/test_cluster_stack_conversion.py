@@ -184,3 +184,26 @@ def test_a_route_keeps_the_port_that_compose_gave_it(start_node, tmp_path, ports
     node.docker("compose", "--project-directory", tmp_path, "-p", "shop", "down")
     warnings = str(plan("", "other", "").json()["Warnings"])
     assert ("uses port 9100 instead of 3000" in warnings) == (moved_to == 9100)
+
+
+def test_a_stack_has_to_fit_the_node_of_the_projects_volume(cluster, tmp_path):
+    one, two = cluster[:2]
+    text = "volumes: {data: }\nservices:\n  db:\n    image: busybox\n    init: true\n    command: sleep 1d\n"
+    text += "    volumes: [data:/data]\n"
+    (tmp_path / "compose.yaml").write_text(text)
+    compose = "compose", "--project-directory", tmp_path, "-p", "kept"
+    one.docker(*compose, "up", "--detach")
+    home = one.api.get("/containers/kept-db-1/json").json()["Node"]["Name"]
+
+    def plan(more=""):
+        route = "/drover/stacks/kept/deploy?dry-run=1&without-project=1&resolve-image=never"
+        return one.api.post(route, {"Files": {"compose.yaml": text + more}})
+
+    assert plan().status == 200, plan().message
+    elsewhere = f"    deploy: {{placement: {{constraints: ['node.hostname != {home}']}}}}"
+    assert f"volume kept_data is on node {home}" in plan(elsewhere).message
+    two.docker("node", "update", "--availability=pause", home)
+    wait_until(lambda: plan().status == 400)
+    assert "could not start after the conversion" in plan().message
+    two.docker("node", "update", "--availability=active", home)
+    one.docker(*compose, "down", "--volumes")
