@@ -329,6 +329,8 @@ test("a job's command leaves its variables to the container", () => {
   const job = (command: string) => edit(file, "labels", { "io.drover.cron.command": command });
   expect(job("dump -p${PW} ${HOME}")).toContain('"dump -p$${PW} $${HOME}"');
   expect(() => job("dump -h ${HOST}")).toThrow("Add HOST under Variables");
+  const changes = { "io.drover.cron.command": "dump -h ${HOST}" };
+  expect(edit(`${file}    env_file: .env\n`, "labels", changes)).toContain("$${HOST}");
 });
 
 test("the routes of one domain change together", () => {

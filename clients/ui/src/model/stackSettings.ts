@@ -184,10 +184,10 @@ function withVolumeKeys(saved: Source, changes: Changes, { stack }: KnownVolumes
 }
 
 /** Leaves a command's variables to the container's shell. Compose would write their values into a label, which viewers can read. */
-function jobCommand(command: string, earlier: string, files: string, environment: Texts): string {
+function jobCommand(command: string, earlier: string, files: string, has: (name: string) => boolean): string {
   for (const [, name = ""] of command.matchAll(/\$\{(\w+)\}/g)) {
     const isOfStack = literal(` \${${name}}`, earlier, files) !== literal(` \${${name}}`, earlier);
-    if (isOfStack && !(name in environment))
+    if (isOfStack && !has(name))
       throw new Error(
         `The command gets the container's variables, not the stack's. Add ${name} under Variables first.`,
       );
@@ -230,15 +230,16 @@ export function editSettings(
     // A variable that is renamed keeps its references.
     const earlierOf = (key: string) => earlier[key] ?? removed.map((each) => earlier[each]).join(" ");
     const all = [...names.map((name) => saved.Files[name]), ...Object.values(earlier)].join("\n");
+    const mayHave = (name: string) =>
+      name in entriesOfService(saved, service, ["environment"]) ||
+      valuesOf(saved, service, "env_file").length > 0;
     for (const key of [...added, ...removed]) {
       const value = changes[key] ?? null;
       const path = pathOf(part === "labels" && ownsLabel(ownLabels, key) ? "deploy.labels" : part);
       const own = earlierOf(key);
       const written =
         value &&
-        (key === "io.drover.cron.command"
-          ? jobCommand(value, own, all, entriesOfService(saved, service, ["environment"]))
-          : literal(value, own, all));
+        (key === "io.drover.cron.command" ? jobCommand(value, own, all, mayHave) : literal(value, own, all));
       (value === null ? inAll : inLast)((text) => changeEntries(text, path, { [key]: written }));
     }
   } else if (part === "limits") {
