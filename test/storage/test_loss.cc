@@ -11,7 +11,10 @@ using namespace storage;
 
 struct SyncedHome {
   Volume volume;
-  VolumeStatus status{.identity = 7, .sequence = 100, .hasFiles = true};
+  VolumeStatus status;
+  status.identity = 7;
+  status.sequence = 100;
+  status.hasFiles = true;
   HomeFacts facts{.exists = true, .identity = 7, .changedAt = 50, .sequence = 100};
 
   std::optional<LossCause> cause() const { return causeOfLoss(volume, status, facts); }
