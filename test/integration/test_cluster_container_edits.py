@@ -238,3 +238,12 @@ def test_a_container_on_the_network_of_the_host_gets_no_route(one):
     one.docker("run", "-d", "--init", "--name=web", "--network=host", "busybox", "sleep", "1d")
     route = "--label-add=io.drover.lb.web.host=web.example"
     assert "route needs" in error(one, "container", "recreate", "web", route)
+
+
+def test_another_image_does_not_move_a_route_to_a_loopback_port(one):
+    one.docker("build", "--tag=exposing", "-", input=b"FROM busybox\nEXPOSE 3000\n", env={"DOCKER_BUILDKIT": "0"})
+    one.docker("run", "-d", "--init", "--name=web", "--label=io.drover.lb.web.host=web.example",
+               "--publish=127.0.0.1:9200:9100", "exposing", "sh", "-c", "httpd -p 9100; httpd -f -p 3000")
+    wait_until(lambda: ":3000" in one.docker("exec", "web", "netstat", "-ltn"))
+    assert "from port 3000 to port 9100" in error(one, "container", "recreate", "web", "--image=busybox")
+    assert inspect(one)["Config"]["Image"] == "exposing"

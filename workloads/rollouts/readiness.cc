@@ -212,6 +212,16 @@ base::Task<Readiness> checkReadiness(catalog::Context& c, const ingress::Balance
     co_return Readiness{failed,
                         "exited with status " + std::to_string(base::number(state, "ExitCode"))};
 
+  // This does not wait, because the route already serves the other port.
+  const std::string spec = catalog::specOf(container, found.body).value_or("{}");
+  if (!predecessor.openPorts.empty()) {
+    const catalog::NodeReply old = co_await c.nodeClient.inspect(here, predecessor.id);
+    const std::optional<labels::RouteMove> move =
+        abandonedRoute(catalog::specOf(predecessor.id, old.body).value_or("{}"), spec);
+    if (move && std::ranges::count(predecessor.openPorts, move->from) > 0)
+      co_return Readiness{failed, move->text()};
+  }
+
   const std::string health = healthOf(c.index, container, state, own);
   std::string why = "has not run for " + base::shortDuration(steadyWithoutCheck);
   if (status != "running") {
@@ -224,11 +234,6 @@ base::Task<Readiness> checkReadiness(catalog::Context& c, const ingress::Balance
     const catalog::NodeReply earlier = co_await c.nodeClient.inspect(here, predecessor.id);
     const bool isStopped =
         !base::isTrue(base::child(base::parseJson(earlier.body), "State"), "Running");
-    const std::string spec = catalog::specOf(container, found.body).value_or("{}");
-    const std::optional<labels::RouteMove> move =
-        abandonedRoute(catalog::specOf(predecessor.id, earlier.body).value_or("{}"), spec);
-    if (move && std::ranges::count(predecessor.openPorts, move->from) > 0)
-      co_return Readiness{failed, move->text()};
     UsedPorts before = usedPorts(predecessor.id, earlier.body);
     for (UsedPort& each : before)
       each.isOpen = std::ranges::count(predecessor.openPorts, each.number) > 0;
