@@ -180,6 +180,7 @@ def test_a_route_keeps_the_port_that_compose_gave_it(start_node, tmp_path, ports
 
     assert f"would move from port 3000 to port {moved_to}," in plan("").message
     assert "the additional label" in plan("      - io.drover.lb.web.port=3001").message
+    assert "the additional label" in plan("      - io.drover.lb.other.port=3000").message
     assert plan("      - io.drover.lb.web.port=3000").status == 200
     node.docker("compose", "--project-directory", tmp_path, "-p", "shop", "down")
     warnings = str(plan("", "other", "").json()["Warnings"])
@@ -202,8 +203,35 @@ def test_a_stack_has_to_fit_the_node_of_the_projects_volume(cluster, tmp_path):
     assert plan().status == 200, plan().message
     elsewhere = f"    deploy: {{placement: {{constraints: ['node.hostname != {home}']}}}}"
     assert f"volume kept_data is on node {home}" in plan(elsewhere).message
+    assert "insufficient resources" in plan("    deploy: {resources: {reservations: {cpus: '4000'}}}").message
+    other = next(each for each in cluster if each.name != home)
+    other.direct.post("/volumes/create", {"Name": "kept_data"})
+    wait_until(lambda: plan().status == 409)
+    assert f"node.hostname == {home}" in plan().message
+    assert plan(elsewhere.replace("!=", "==")).status == 200
+    other.direct.call("DELETE", "/volumes/kept_data")
+    wait_until(lambda: plan().status == 200)
     two.docker("node", "update", "--availability=pause", home)
     wait_until(lambda: plan().status == 400)
     assert "could not start after the conversion" in plan().message
     two.docker("node", "update", "--availability=active", home)
     one.docker(*compose, "down", "--volumes")
+
+
+def test_an_unhealthy_project_is_not_converted(cluster, tmp_path):
+    text = "services:\n  web:\n    image: busybox\n    init: true\n    command: sleep 1d\n"
+    text += "    healthcheck: {test: 'false', interval: 1s, retries: 1}\n"
+    (tmp_path / "compose.yaml").write_text(text)
+    compose = "compose", "--project-directory", tmp_path, "-p", "sick"
+    cluster[0].docker(*compose, "up", "--detach")
+    route = "/drover/stacks/sick/deploy?dry-run=1&without-project=1&resolve-image=never"
+    wait_until(lambda: b"sick-web-1 is unhealthy" in cluster[0].api.post(route, {"Files": {"compose.yaml": text}}).body)
+    cluster[0].docker(*compose, "down")
+
+
+def test_a_network_that_two_hosts_have_prevents_a_conversion(cluster):
+    for node in cluster[:2]:
+        assert node.direct.post("/networks/create", {"Name": "twice_default"}).status == 201
+    route = "/drover/stacks/twice/deploy?dry-run=1&without-project=1&resolve-image=never"
+    files = {"compose.yaml": "services: {web: {image: busybox}}"}
+    wait_until(lambda: b"their own network twice_default" in cluster[0].api.post(route, {"Files": files}).body)

@@ -194,15 +194,7 @@ base::Task<> Checks::check(const StackSpecs& wanted, const StackSpecs& live, boo
                                   ", or deploy with --force to take it over");
       checkNodesFollow(site_, change, text, running, plan);
       change.unplaced = whyUnplaced(service, !running && absentProject.empty());
-      if (const std::string why =
-              absentProject.empty() ? "" : whyUnplaced(service, false, volumes.node);
-          !why.empty())
-        throw base::ApiError(
-            400, "it could not start after the conversion: " +
-                     (volumes.node.empty() ? ""
-                                           : "volume " + volumes.volume + " is on node " +
-                                                 volumes.nodeName + ", so there is ") +
-                     why + "; correct its placement, or activate its node");
+      if (!absentProject.empty()) requireRoomAfterConversion(service, volumes, absentProject);
       // A global task stops as soon as its node is ineligible, without waiting for a successor.
       if (running && isGlobal(service.asked.mode) && !change.unplaced.empty() &&
           site_.services.directory.progressOf(*running).running > 0)

@@ -59,6 +59,9 @@ class Checks {
                              const services::VolumeHomes::Home& volumes, const Plan& plan);
   void checkSuccessor(const services::Service& service, const services::Service& running,
                       const services::VolumeHomes::Home& volumes, Plan& plan);
+  void requireRoomAfterConversion(const services::Service& service,
+                                  const services::VolumeHomes::Home& volumes,
+                                  const std::string& project);
   void warnOfUnplacedBind(const services::Service& service, Plan& plan) const;
   void checkPorts(const StackSpecs& wanted, const StackSpecs& live) const;
   std::string whyUnplaced(const services::Service& service, bool isNew, std::string onlyNode = {},

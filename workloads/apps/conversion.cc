@@ -22,6 +22,7 @@ struct ProjectContainer {
   cluster::Node node;
   std::string id, service, spec, imageId;
   std::vector<std::string> names, volumes;
+  bool isUnhealthy;
 };
 
 std::vector<ProjectContainer> containersOfProject(const catalog::Context& c,
@@ -37,8 +38,8 @@ std::vector<ProjectContainer> containersOfProject(const catalog::Context& c,
         continue;
       const cluster::Record* spec = c.records.find(node.id, catalog::specRecordOf(entry->first));
       if (!spec) throw base::ApiError(503, "the configuration of service " + *key + " is unknown");
-      found.push_back(
-          {node, entry->first, *key, spec->value, facts.imageId, facts.names, facts.volumes});
+      found.push_back({node, entry->first, *key, spec->value, facts.imageId, facts.names,
+                       facts.volumes, facts.running && facts.health == "unhealthy"});
     }
   }
   return found;
@@ -132,9 +133,8 @@ void requireSameRoutePorts(const std::string& service, const ProjectContainer& c
   throw base::ApiError(
       409, "the route of service " + container.service + " would move from port " +
                std::to_string(move->from) + " to port " + std::to_string(move->to) +
-               ", because a stack does not take it from expose or ports; add the route's "
-               "port to the file as a label, such as io.drover.lb.NAME.port=" +
-               std::to_string(move->from));
+               ", because a stack does not take it from expose or ports; set it in the file, with "
+               "the route's label \"port\", or with Traefik's \"loadbalancer.server.port\"");
 }
 
 // A stack applies the parts of `deploy` that Compose ignores.
@@ -154,6 +154,39 @@ void requireSameDeployKeys(const std::string& service, const ProjectContainer& c
     throw base::ApiError(409, start +
                                   "the mode global, but a stack would start tasks on empty "
                                   "volumes; remove deploy.mode");
+}
+
+void requireHealthy(const ProjectContainer& container) {
+  if (container.isUnhealthy)
+    throw base::ApiError(409, "container " + container.names.front() +
+                                  " is unhealthy, and a stack stops such a container; correct its "
+                                  "health check, and run \"docker compose up -d\" first");
+}
+
+// A task takes a volume of the right name on any node, such as one that an earlier run has left.
+void requireOwnVolumes(const catalog::Context& c, const std::string& service,
+                       const ProjectContainer& container,
+                       const std::vector<ProjectContainer>& all) {
+  for (std::string each : base::texts(JsonEdit(service)["TaskTemplate.Placement"], "Constraints")) {
+    std::erase(each, ' ');
+    if (each == "node.hostname==" + container.node.name ||
+        each == "node.id==" + std::string(container.node.id.text()))
+      return;
+  }
+  for (const std::string& volume : container.volumes) {
+    for (const cluster::NodeId& holder : c.objects.holders(docker::ObjectKind::volume, volume)) {
+      const auto usesThatCopy = [&](const ProjectContainer& each) {
+        return each.node.id == holder && each.service == container.service;
+      };
+      if (std::ranges::any_of(all, usesThatCopy)) continue;
+      throw base::ApiError(
+          409,
+          ("another node has a volume " + volume)
+              .append(" too, on which service " + container.service)
+              .append(" could start with other data; add \"node.hostname == " + container.node.name)
+              .append("\" to its deploy.placement.constraints"));
+    }
+  }
 }
 
 // The other containers would be gone before the removal of this one fails.
@@ -220,8 +253,14 @@ base::Task<> refuseDifferentProject(const Site& site, std::string project,
   catalog::Context& c = site.context;
   const std::vector<ProjectContainer> containers = containersOfProject(c, project);
   for (const auto& network : wanted.networks) {
-    if (!site.overlay.networks.find(network.first))
-      co_await requireUnsharedNetwork(c, network.first, containers);
+    if (site.overlay.networks.find(network.first)) continue;
+    // The conversion removes a network by its name, which reaches only one of them.
+    if (c.objects.holders(docker::ObjectKind::network, network.first).size() > 1)
+      throw base::ApiError(
+          409,
+          "several nodes have their own network " + network.first +
+              ", and the stack could not create it; remove those that the project does not use");
+    co_await requireUnsharedNetwork(c, network.first, containers);
   }
   const LabelsByWorkload workloads = workloadsAfterConversion(site, project, wanted);
   for (const ProjectContainer& each : containers) {
@@ -244,6 +283,8 @@ base::Task<> refuseDifferentProject(const Site& site, std::string project,
                            "files have changed, run \"docker compose up -d\" first"));
     requireSameDeployKeys(service->second, each);
     requireSameRoutePorts(service->second, each, image.body);
+    requireHealthy(each);
+    requireOwnVolumes(c, service->second, each, containers);
     requireRemovable(each);
     requireSameNetworks(service->second, each);
     requireUnusedByOthers(c, project, each);

@@ -197,6 +197,24 @@ void Checks::checkSuccessor(const services::Service& service, const services::Se
                             "; correct its placement, or deploy with --force");
 }
 
+// Compose ignores placement constraints and reserved CPUs, and a paused node keeps its containers.
+void Checks::requireRoomAfterConversion(const services::Service& service,
+                                        const services::VolumeHomes::Home& volumes,
+                                        const std::string& project) {
+  labels::Resources added = service.asked.reserve;
+  scheduler_.eachContainer([&](const scheduler::Container& each) {
+    const auto label = each.labels.find("com.docker.compose.project");
+    if (label != each.labels.end() && label->second == project) added -= each.reserved;
+  });
+  std::string why = whyUnplaced(service, false, volumes.node, added);
+  if (why.empty()) return;
+  if (!volumes.node.empty())
+    why = "volume " + volumes.volume + " is on node " + volumes.nodeName + ", so there is " + why;
+  throw base::ApiError(400,
+                       "it could not start after the conversion: " + why +
+                           "; correct its placement or its reservations, or activate its node");
+}
+
 void Checks::warnOfUnplacedBind(const services::Service& service, Plan& plan) const {
   services::Task task;
   task.slot = 1;

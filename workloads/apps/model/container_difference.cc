@@ -56,6 +56,16 @@ bool isComparedLabel(const std::string& key) {
                          "io.drover.replica.", "io.drover.cron."});
 }
 
+// A port label alone would be a new route, which serves every host.
+bool isPortOfRoute(const std::string& key, const Labels& running) {
+  constexpr std::string_view option = "port";
+  if (!key.ends_with(".port")) return false;
+  const std::string prefix =
+      key.starts_with("traefik.") ? "traefik." : key.substr(0, key.size() - option.size());
+  return std::ranges::any_of(
+      running, [&prefix](const auto& each) { return each.first.starts_with(prefix); });
+}
+
 std::string differentLabel(const Json& task, const JsonEdit& container, const JsonEdit& image) {
   const Labels wanted = textMembers(base::child(task, "Labels")),
                running = textMembers(container["Labels"]),
@@ -66,7 +76,7 @@ std::string differentLabel(const Json& task, const JsonEdit& container, const Js
   const std::string defaultPort = std::to_string(exposed.empty() ? 80 : exposed.front());
   for (const auto& [key, value] : wanted) {
     if (!running.contains(key)) {
-      if (configuresRoute(key) && !(key.ends_with(".port") && value == defaultPort))
+      if (configuresRoute(key) && !(isPortOfRoute(key, running) && value == defaultPort))
         return "the additional label " + key;
     } else if (isComparedLabel(key) && running.at(key) != value && !hasTemplateBraces(value)) {
       return "another value of the label " + key;
