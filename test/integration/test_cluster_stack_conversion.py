@@ -229,6 +229,17 @@ def test_an_unhealthy_project_is_not_converted(cluster, tmp_path):
     cluster[0].docker(*compose, "down")
 
 
+def test_a_deploy_warns_if_a_new_loopback_port_moves_a_route(cluster):
+    text = "services:\n  web:\n    image: busybox\n    init: true\n    command: httpd -f\n"
+    text += "    labels: [io.drover.lb.web.host=moved.example]\n"
+    route = "/drover/stacks/moved/deploy?resolve-image=never"
+    assert cluster[0].api.post(route, {"Files": {"compose.yaml": text}}).status < 300
+    await_running(cluster[0], "moved_web", 1)
+    files = {"compose.yaml": text + "    ports: ['127.0.0.1:9102:9100']\n"}
+    plan = cluster[0].api.post(route + "&dry-run=1", {"Files": files}).json()
+    assert "uses port 9100 instead of 80" in str(plan["Warnings"])
+
+
 def test_a_network_that_two_hosts_have_prevents_a_conversion(cluster):
     for node in cluster[:2]:
         assert node.direct.post("/networks/create", {"Name": "twice_default"}).status == 201

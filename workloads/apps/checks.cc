@@ -6,6 +6,7 @@
 #include "workloads/apps/data_checks.h"
 #include "workloads/apps/ignored_protection.h"
 #include "workloads/apps/model/json_edit.h"
+#include "workloads/apps/model/route_ports.h"
 #include "workloads/apps/model/stopping.h"
 #include "workloads/apps/node_checks.h"
 #include "workloads/apps/policy_checks.h"
@@ -195,6 +196,10 @@ base::Task<> Checks::check(const StackSpecs& wanted, const StackSpecs& live, boo
       checkNodesFollow(site_, change, text, running, plan);
       change.unplaced = whyUnplaced(service, !running && absentProject.empty());
       if (!absentProject.empty()) requireRoomAfterConversion(service, volumes, absentProject);
+      if (const auto move =
+              running ? routeMoveByUpdate(JsonEdit(running->spec), JsonEdit(text)) : std::nullopt)
+        plan.warnings.push_back(
+            ("service " + change.name).append(": ").append(routeMoveWarning(*move)));
       // A global task stops as soon as its node is ineligible, without waiting for a successor.
       if (running && isGlobal(service.asked.mode) && !change.unplaced.empty() &&
           site_.services.directory.progressOf(*running).running > 0)

@@ -55,4 +55,15 @@ std::optional<labels::RouteMove> routeMoveToNodePort(const JsonEdit& service, co
   return labels::findRouteMove(container.text(), task.text());
 }
 
+std::optional<labels::RouteMove> routeMoveByUpdate(const JsonEdit& running,
+                                                   const JsonEdit& wanted) {
+  return labels::findRouteMove(routedPartOfTask(running).text(), routedPartOfTask(wanted).text());
+}
+
+std::string routeMoveWarning(const labels::RouteMove& move) {
+  return "its route uses port " + std::to_string(move.to) + " instead of " +
+         std::to_string(move.from) +
+         ", unless the image exposes a lower one; set the route's port with a label";
+}
+
 }  // namespace apps

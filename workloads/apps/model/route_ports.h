@@ -21,4 +21,10 @@ std::optional<labels::RouteMove> routeMoveFromContainer(const JsonEdit& service,
 // `expose` is that key of the Compose service.
 std::optional<labels::RouteMove> routeMoveToNodePort(const JsonEdit& service, const Json& expose);
 
+// Returns the route that a change of the ports on the task's node moves.
+std::optional<labels::RouteMove> routeMoveByUpdate(const JsonEdit& running, const JsonEdit& wanted);
+
+// For the moves of the last two functions, which do not know the image's ports.
+std::string routeMoveWarning(const labels::RouteMove& move);
+
 }  // namespace apps

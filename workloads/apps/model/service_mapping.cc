@@ -54,11 +54,7 @@ class ServiceMapper {
     mapPorts();
     mapLabels(mapMounts(mapping_, service_, key_, spec_));
     if (const auto move = routeMoveToNodePort(spec_, service_.take("expose")))
-      mapping_.warn(
-          service_,
-          "its route uses port " + std::to_string(move->to) + " instead of " +
-              std::to_string(move->from) +
-              ", unless the image exposes a lower one; set the route's port with a label");
+      mapping_.warn(service_, routeMoveWarning(*move));
     // These have done their work in Compose, or have no meaning on a network of the stack.
     for (const char* key : {"profiles", "env_file", "label_file", "extends", "attach"})
       service_.take(key);
