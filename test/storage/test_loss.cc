@@ -9,12 +9,17 @@ namespace {
 
 using namespace storage;
 
-struct SyncedHome {
-  Volume volume;
+VolumeStatus syncedStatus() {
   VolumeStatus status;
   status.identity = 7;
   status.sequence = 100;
   status.hasFiles = true;
+  return status;
+}
+
+struct SyncedHome {
+  Volume volume;
+  VolumeStatus status = syncedStatus();
   HomeFacts facts{.exists = true, .identity = 7, .changedAt = 50, .sequence = 100};
 
   std::optional<LossCause> cause() const { return causeOfLoss(volume, status, facts); }
