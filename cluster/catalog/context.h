@@ -49,7 +49,6 @@ class WholeCluster : public Runtime {
 
 class Context : public Runtime {
   RecordFeed feed_;
-  Leadership leadership_{loop, nodes, feed_};
 
  public:
   // All must outlive it. Close the feed before any module is destroyed.
@@ -66,6 +65,11 @@ class Context : public Runtime {
   cluster::Agent& agent;  // for the cluster's configuration; classes take one of its interfaces
   WholeCluster whole{loop, log, metrics, engine, agent};
   cluster::EnvironmentView view{loop, log, agent, whole.feed, feed};
+
+ private:
+  Leadership leadership_{loop, view, feed_};
+
+ public:
   cluster::Records& records = view;
   cluster::ClaimService& claims = view;
   cluster::Causality& causality = agent;
