@@ -166,8 +166,8 @@ Peer destinationNamed(const Snapshot& snapshot, const Holders& holders, const st
       snapshot.workloads, [&](const auto& each) { return fitOf(*each, name, project) > 0; });
   for (const auto& [id, network] : snapshot.networks) {
     if (isKnown || !name.ends_with("." + network->name)) continue;
-    const Workload& workload =
-        workloadNamed(snapshot, name.substr(0, name.size() - network->name.size() - 1), project);
+    const std::string shortName = name.substr(0, name.size() - network->name.size() - 1);
+    const Workload& workload = workloadNamed(snapshot, shortName, project);
     const auto endpoint = std::ranges::find(workload.endpoints, id, &Endpoint::network);
     if (endpoint != workload.endpoints.end()) return {&workload, endpoint->address};
   }

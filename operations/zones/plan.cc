@@ -166,9 +166,8 @@ Plan planZone(const Zone& zone, const std::string& owner, const WantedNames& wan
                each.sources};
     } else if (!std::ranges::equal(existing.addresses, entry.records, isUpToDate)) {
       entry.state = "pending";
-      const RecordSets ownership =
-          existing.isOwned ? existing.ownership
-                           : RecordSets{{ownershipName(name), "TXT", zone.ttl, {owner}}};
+      RecordSets ownership = existing.ownership;
+      if (!existing.isOwned) ownership = {{ownershipName(name), "TXT", zone.ttl, {owner}}};
       plan.changes.push_back({concatenated(existing.ownership, existing.addresses),
                               concatenated(ownership, entry.records)});
     }
