@@ -1,6 +1,7 @@
 #include "clients/cli/log_lines.h"
 
 #include <algorithm>
+#include <cstdint>
 #include <stdexcept>
 
 #include "base/url.h"

@@ -1,5 +1,6 @@
 // lb and cert: the load balancer's routes, weights and certificates.
 
+#include <algorithm>
 #include <ostream>
 
 #include "clients/api/network.h"
