@@ -339,6 +339,7 @@ base::Task<Failover::Standby> Failover::examine(std::vector<Volume> volumes, std
   }
   const std::vector<ReplicaReport::Commit> commits = decideCommits(reports);
   std::vector<LinkedCopy> copies;
+  copies.reserve(volumes.size());
   for (size_t i = 0; i < volumes.size(); i++)
     copies.push_back({commits[i].sequence, linksOf(site_, volumes[i])});
   standby.isTorn = areTorn(copies);

@@ -85,7 +85,7 @@ std::optional<std::string> askQuestion(Context& context, const api::Question& qu
                              (hint.empty() ? "" : " (" + printable(hint) + ")") +
                              (prefilled.empty() ? "" : " [" + prefilled + "]") + ": ";
   while (true) {
-    const std::string answer = promptForAnswer(context, prompt, question.type);
+    std::string answer = promptForAnswer(context, prompt, question.type);
     if (answer.empty() && (!prefilled.empty() || !question.isRequired)) return std::nullopt;
     if (!answer.empty() && looksLikeAnswer(question, answer)) return answer;
     context.err << (answer.empty() ? "  An answer is required.\n" : "  That answer is invalid.\n");

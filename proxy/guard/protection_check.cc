@@ -187,6 +187,7 @@ bool ProtectionCheck::hidesTask(const std::string& serviceId, const std::string&
 base::Task<std::string> ProtectionCheck::follow(Finding start, Search& search) {
   if (!start.why.empty()) co_return std::move(start.why);
   std::vector<std::pair<Dependency, std::string>> waiting;  // with the last service on its path
+  waiting.reserve(start.dependencies.size());
   for (Dependency& each : start.dependencies) waiting.emplace_back(std::move(each), "");
   std::set<Dependency> seen;
   while (!waiting.empty()) {

@@ -115,7 +115,7 @@ struct Usage {
 
 long fieldOf(const std::string& text, const std::string& name) {
   const size_t at = text.find("\n" + name + ":");
-  return at == std::string::npos ? 0 : std::atol(text.c_str() + at + name.size() + 2);
+  return at == std::string::npos ? 0 : std::stol(text.substr(at + name.size() + 2));
 }
 
 void notePeaks(const std::string& directory, Usage& peak) {
@@ -190,7 +190,7 @@ void measure(const Case& run, int changes, const base::Fd& listener) {
 }  // namespace
 
 int main(int count, char** arguments) try {
-  const int changes = count > 1 ? std::atoi(arguments[1]) : 1'000;
+  const int changes = count > 1 ? std::stoi(arguments[1]) : 1'000;
   const Case cases[] = {{"opened first, 50 routes", false, 50, false},
                         {"opened between changes, 50 routes", true, 50, false},
                         {"opened between changes, all routes stay", true, changes, false},
@@ -206,7 +206,7 @@ int main(int count, char** arguments) try {
   ::listen(listener.get(), SOMAXCONN);
   std::puts("| WebSockets | reloads | closed | PSS | RSS | threads |\n|---|---|---|---|---|---|");
   for (const Case& each : cases) {
-    if (count < 3 || std::atoi(arguments[2]) == &each - cases + 1) measure(each, changes, listener);
+    if (count < 3 || std::stoi(arguments[2]) == &each - cases + 1) measure(each, changes, listener);
   }
   return 0;
 } catch (const std::exception& error) {

@@ -62,9 +62,10 @@ bool runSeedInChild(uint64_t seed, bool isVerbose, Counts& counts) {
   int status = 1;
   ::waitpid(child, &status, 0);
   if (status != 0) std::printf("replay: drover-storage-faults %llu --verbose\n", 0ULL + seed);
-  std::rewind(output.get());
+  std::fseek(output.get(), 0, SEEK_SET);
   std::array<char, 64> name{};
   for (unsigned long long count = 0;
+       // NOLINTNEXTLINE(bugprone-unchecked-string-to-number-conversion): our own output
        std::fscanf(output.get(), "%llu %63[^\n]", &count, name.data()) == 2;)
     counts[name.data()] += count;
   return status == 0;
@@ -89,6 +90,7 @@ int main(int count, char** arguments) {
   const bool requiresAll = std::erase(words, "--require-all") > 0;
   unsigned long long first = 0, last = 0;
   const int numbers =
+      // NOLINTNEXTLINE(bugprone-unchecked-string-to-number-conversion): any seed will do
       words.size() == 1 ? std::sscanf(words[0].c_str(), "%llu..%llu", &first, &last) : 0;
   if (numbers == 1) last = first;
   if (numbers < 1 || first > last) {

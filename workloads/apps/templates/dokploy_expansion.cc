@@ -138,7 +138,8 @@ class Expander {
       if (!value) value = helperValue(name, place, isWhole);
       if (!value && !isFile) value = composeValue(name);
       result.append(text.substr(at, start - at)).append(value.value_or("${" + name + "}"));
-      if (value && (bytes_ += value->size()) > maxExpandedBytes)
+      if (value) bytes_ += value->size();
+      if (bytes_ > maxExpandedBytes)
         importing::refuse("template.toml: the variables expand to more than 1 MiB");
       at = end + 1;
     }

@@ -121,6 +121,7 @@ class Renderer {
         break;
     }
     std::vector<Value> arguments;
+    arguments.reserve(expression.arguments.size());
     for (const Expression& each : expression.arguments) arguments.push_back(evaluate(each));
     return call(text, arguments);
   }
@@ -157,7 +158,9 @@ class Renderer {
     Value result;
     size_t next = 1;
     for (size_t at = 0; at < format.size(); at++) {
-      if (format[at] != '%' || format[++at] == '%') {
+      const bool isVerb = format[at] == '%';
+      if (isVerb) at++;
+      if (!isVerb || format[at] == '%') {
         result.text += format[at];
         continue;
       }

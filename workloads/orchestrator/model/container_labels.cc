@@ -47,6 +47,7 @@ bool isFenced(const catalog::LabelList& labels) {
 std::string usedAlone(const labels::Policy& policy, const catalog::ContainerIndex& index) {
   if (!policy.global) return {};
   std::vector<std::string> units;
+  units.reserve(policy.sidekicks.size());
   for (const std::string& each : policy.sidekicks) units.push_back(policy.identity.unit(each));
   for (const std::string& name : policy.containers) {
     const catalog::ContainerIndex::Entry* entry = index.find(name).entry;
