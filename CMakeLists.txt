@@ -2,12 +2,15 @@
 # Presets (CMakePresets.json): release, debug, asan, tsan, clang, fuzz, coverage. All but debug compile a
 # room, or its tests, as one unit (CMAKE_UNITY_BUILD), which takes a small part of the time. debug compiles
 # file by file and without the precompiled header, and so finds a missing include.
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(drover VERSION 0.1.0 LANGUAGES C CXX)
 
-set(CMAKE_CXX_STANDARD 20)
+set(CMAKE_C_STANDARD 23)
+set(CMAKE_C_STANDARD_REQUIRED ON)
+set(CMAKE_CXX_STANDARD 23)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)
 set(CMAKE_CXX_EXTENSIONS OFF)
+set(CMAKE_CXX_SCAN_FOR_MODULES OFF) # there are no modules, and scanning disables unity builds
 set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
 if(NOT CMAKE_BUILD_TYPE)
   set(CMAKE_BUILD_TYPE Release)
@@ -29,11 +32,7 @@ pkg_check_modules(YAML REQUIRED IMPORTED_TARGET yaml-0.1)
 find_package(OpenSSL 3 REQUIRED)
 find_package(llhttp REQUIRED)
 find_package(RapidJSON REQUIRED)
-
-# With an unsigned char, an arm64 node would accept text that the other nodes reject.
-if(CMAKE_SYSTEM_PROCESSOR STREQUAL aarch64)
-  add_compile_options(-fsigned-char)
-endif()
+include(compiler)
 
 # What every target of ours is compiled with. Libraries come in as SYSTEM, so their headers
 # do not answer to our warnings.
@@ -44,15 +43,6 @@ if(DROVER_WERROR)
   target_compile_options(drover-flags INTERFACE -Werror)
 endif()
 target_compile_definitions(drover-flags INTERFACE DROVER_VERSION="${PROJECT_VERSION}")
-if(CMAKE_CXX_COMPILER_ID MATCHES Clang AND NOT APPLE)
-  # clang 14 implements coroutines but does not announce them the way libstdc++ asks for.
-  target_compile_options(drover-flags INTERFACE -D__cpp_impl_coroutine=201902L
-                                                -Wno-builtin-macro-redefined)
-endif()
-if(CMAKE_CXX_COMPILER_ID STREQUAL GNU AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS 13)
-  # g++ 12 sees overlapping copies in plain string concatenation (GCC bug 105329).
-  target_compile_options(drover-flags INTERFACE -Wno-restrict)
-endif()
 if(CMAKE_UNITY_BUILD AND CMAKE_CXX_COMPILER_ID STREQUAL GNU)
   # g++ takes the files that a unit includes for headers, and warns of frames of coroutines that hold
   # something of an anonymous namespace.
@@ -64,8 +54,6 @@ if(DROVER_SANITIZE)
                                                 -fno-sanitize-recover=all)
   target_link_options(drover-flags INTERFACE -fsanitize=${DROVER_SANITIZE})
   if(CMAKE_CXX_COMPILER_ID MATCHES Clang AND DROVER_SANITIZE MATCHES undefined)
-    # clang 14 cannot compile coroutines under this check.
-    target_compile_options(drover-flags INTERFACE -fno-sanitize=function)
     # RapidJSON adds an offset to a null pointer when its stack is empty.
     target_compile_options(drover-flags INTERFACE -fno-sanitize=pointer-overflow)
     # A trap compiles faster than a report. The checks of each pointer are two fifths of the code,
@@ -142,6 +130,11 @@ endfunction()
 # which link that library.
 if(DROVER_TESTS)
   pkg_check_modules(CRITERION REQUIRED IMPORTED_TARGET criterion)
+  if(NOT DROVER_PRECOMPILE OR CMAKE_CROSSCOMPILING)
+    # Criterion uses SIZE_MAX without including its header. The precompiled header has it.
+    set_property(TARGET PkgConfig::CRITERION APPEND PROPERTY INTERFACE_COMPILE_OPTIONS
+                 "SHELL:-include cstdint")
+  endif()
   enable_testing()
   add_custom_target(drover-tests)
   # Unit tests run on a virtual clock and with fixed random numbers.

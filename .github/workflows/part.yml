@@ -32,7 +32,7 @@ jobs:
       - uses: actions/checkout@v4
         with:
           fetch-depth: 0 # test/lint and the upgrade test read the history
-      - name: Install micromamba, for the current Docker CLI and Compose
+      - name: Install micromamba, for the toolchain and the current Docker CLI and Compose
         uses: mamba-org/setup-micromamba@v2
         with:
           init-shell: none

@@ -9,8 +9,7 @@ set_target_properties(drover-merge PROPERTIES UNITY_BUILD ON UNITY_BUILD_BATCH_S
 target_include_directories(drover-merge PRIVATE ${CMAKE_CURRENT_SOURCE_DIR})
 target_compile_definitions(drover-merge PRIVATE _FORTIFY_SOURCE=2)
 target_compile_options(drover-merge PRIVATE -Os -g0 -fstack-protector-strong -Wall -Wextra
-                                            $<$<BOOL:${DROVER_WERROR}>:-Werror>
-                                            $<$<CXX_COMPILER_ID:GNU>:-Wno-restrict>)
+                                            $<$<BOOL:${DROVER_WERROR}>:-Werror>)
 target_link_libraries(drover-merge PRIVATE sodium)
 target_link_options(drover-merge PRIVATE -static -s -Wl,--gc-sections)
 

@@ -13,6 +13,8 @@ function(compressed name file)
   set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${file})
 endfunction()
 
+include(runtime)
+
 foreach(page droverd.8 droverd.yml.5)
   string(REGEX MATCH "[0-9]$" section ${page})
   configure_file(docs/${page}.in ${GENERATED}/${page} @ONLY)

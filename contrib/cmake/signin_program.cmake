@@ -12,8 +12,7 @@ target_include_directories(drover-signin-program PRIVATE ${CMAKE_CURRENT_SOURCE_
 target_include_directories(drover-signin-program SYSTEM PRIVATE ${RapidJSON_INCLUDE_DIRS})
 target_compile_definitions(drover-signin-program PRIVATE _FORTIFY_SOURCE=2)
 target_compile_options(drover-signin-program PRIVATE -O1 -g0 -fstack-protector-strong -Wall -Wextra
-                                                     $<$<BOOL:${DROVER_WERROR}>:-Werror>
-                                                     $<$<CXX_COMPILER_ID:GNU>:-Wno-restrict>)
+                                                     $<$<BOOL:${DROVER_WERROR}>:-Werror>)
 target_link_libraries(drover-signin-program PRIVATE PkgConfig::SIGNIN OpenSSL::Crypto)
 target_link_options(drover-signin-program PRIVATE -Wl,-z,relro,-z,now -Wl,--as-needed)
 set_target_properties(drover-verifier PROPERTIES EXCLUDE_FROM_ALL ON)

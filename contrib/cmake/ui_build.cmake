@@ -1,6 +1,6 @@
 # A script of contrib/cmake/ui.cmake. Copies the files named in LIST from SOURCE to COPY, and builds COPY/dist
 # with NPM and the manual in DOCS. COPY/node_modules is kept until the lockfile changes.
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 
 file(GLOB outdated ${COPY}/*)
 list(REMOVE_ITEM outdated ${COPY}/node_modules)

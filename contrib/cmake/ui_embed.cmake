@@ -1,6 +1,6 @@
 # A script of contrib/cmake/ui.cmake. Writes OUT/ui_files.c, which defines the files in DIST as an array of
 # proxy::UiFile. Formats that are not already compressed are gzipped.
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 
 file(REMOVE_RECURSE ${OUT})
 file(MAKE_DIRECTORY ${OUT})

@@ -10,8 +10,7 @@ target_include_directories(drover-volume PRIVATE ${CMAKE_CURRENT_SOURCE_DIR})
 target_include_directories(drover-volume SYSTEM PRIVATE ${ZSTD_INCLUDE_DIRS} ${XXHASH_INCLUDE_DIRS})
 target_compile_definitions(drover-volume PRIVATE _FORTIFY_SOURCE=2)
 target_compile_options(drover-volume PRIVATE -O2 -g0 -fstack-protector-strong -Wall -Wextra
-                                             $<$<BOOL:${DROVER_WERROR}>:-Werror>
-                                             $<$<CXX_COMPILER_ID:GNU>:-Wno-restrict>)
+                                             $<$<BOOL:${DROVER_WERROR}>:-Werror>)
 target_link_directories(drover-volume PRIVATE ${ZSTD_STATIC_LIBRARY_DIRS})
 target_link_libraries(drover-volume PRIVATE ${ZSTD_STATIC_LIBRARIES})
 target_link_options(drover-volume PRIVATE -static -s -Wl,--gc-sections)

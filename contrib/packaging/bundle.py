@@ -25,7 +25,7 @@ CARRIED_PROGRAMS = {"restic": "usr/bin/restic", "wireguard-go": "usr/bin/wiregua
                     "docker-compose": "usr/libexec/docker/cli-plugins/docker-compose",
                     "docker-buildx": "usr/libexec/docker/cli-plugins/docker-buildx"}
 # These are compiled into droverd's helpers and the plugin.
-STATIC_PACKAGES = ("libc6", "libstdc++6", "libcli11-dev", "rapidjson-dev", "libxxhash0")
+STATIC_PACKAGES = ("libc6", "libcli11-dev", "rapidjson-dev", "libxxhash0")
 
 Component = dict[str, Any]
 
@@ -67,6 +67,8 @@ class Bundle:
         self.private = tree / "usr/libexec/drover"
         self.documents = tree / "usr/share/doc/drover"
         self.components: list[Component] = []
+        # The build may have installed its own C++ runtime, whose version and origin are unknown.
+        shutil.rmtree(self.private / "lib", ignore_errors=True)
         (self.private / "lib").mkdir()
         # Debian's copyright files refer to these texts.
         shutil.copytree("/usr/share/common-licenses", self.documents / "licenses/common-licenses")

@@ -31,6 +31,9 @@ def build_package():
 def build_package_on(servers, number):
     """Builds the package from a clone on that server. Returns its path on this machine."""
     output_of(["git", "-c", f"safe.directory={ROOT}", "clone", f"file://{ROOT}", servers.root(number) / "root/drover"])
+    micromamba = shutil.which("micromamba")
+    assert micromamba, "micromamba is not on the PATH, and the server needs it to get the toolchain"
+    shutil.copy(micromamba, servers.root(number) / "usr/local/bin")
     built = servers.shell(number, "cd /root/drover; contrib/install-deps build >&2; contrib/package")
     return Path(f"{servers.root(number)}{built}")
 
