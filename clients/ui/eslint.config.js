@@ -1,14 +1,18 @@
 import js from "@eslint/js";
+import { defineConfig } from "eslint/config";
 import hooks from "eslint-plugin-react-hooks";
 import typescript from "typescript-eslint";
 
-export default typescript.config(
+export default defineConfig(
   { ignores: ["dist", "test-results", "src/api/drover.d.ts"] },
   js.configs.recommended,
   typescript.configs.strict,
-  hooks.configs["recommended-latest"],
   {
+    plugins: { "react-hooks": hooks },
     rules: {
+      // The plugin's other rules prepare code for the React Compiler, which the build does not use.
+      "react-hooks/rules-of-hooks": "error",
+      "react-hooks/exhaustive-deps": "warn",
       "no-restricted-syntax": [
         "error",
         {

@@ -1,6 +1,5 @@
-import { readFileSync } from "node:fs";
+import { appendFileSync, readFileSync } from "node:fs";
 import { resolve } from "node:path";
-import license, { type Dependency } from "rollup-plugin-license";
 import { defineConfig, type Plugin } from "vitest/config";
 
 // React Aria has its few messages in over thirty languages, and the UI is English.
@@ -13,12 +12,19 @@ function englishOnly(): Plugin {
   };
 }
 
-// The plugin finds only scripts, and the fonts come in through CSS.
-function licensesOf(dependencies: Dependency[]): string {
-  const fonts = ["inter", "jetbrains-mono"].map((name) =>
-    readFileSync(`node_modules/@fontsource-variable/${name}/LICENSE`, "utf8"),
-  );
-  return [...dependencies.map((each) => each.text()), ...fonts].join("\n\n---\n\n");
+const licenses = "licenses.txt";
+
+// Vite lists only the licenses of scripts, and the fonts come in through CSS.
+function fontLicenses(): Plugin {
+  return {
+    name: "font-licenses",
+    writeBundle({ dir }) {
+      for (const font of ["@fontsource-variable/inter", "@fontsource-variable/jetbrains-mono"]) {
+        const text = readFileSync(`node_modules/${font}/LICENSE`, "utf8");
+        appendFileSync(`${dir}/${licenses}`, `\n## ${font}\n\n${text}`);
+      }
+    },
+  };
 }
 
 // CMake builds a copy of this folder, and names the manual's.
@@ -27,20 +33,15 @@ const docs = resolve(process.env.DROVER_DOCS ?? "../../docs");
 export default defineConfig({
   base: "/drover/ui/",
   resolve: { alias: { "@docs": docs } },
-  esbuild: { jsx: "automatic" },
-  plugins: [
-    englishOnly(),
-    license({ thirdParty: { output: { file: "dist/licenses.txt", template: licensesOf } } }),
-  ],
+  plugins: [englishOnly(), fontLicenses()],
   build: {
     target: "es2022",
+    license: { fileName: licenses },
     assetsInlineLimit: 0,
     reportCompressedSize: false,
     chunkSizeWarningLimit: 700,
-    rollupOptions: {
-      // The "use client" directives of libraries mean nothing without a server that renders.
-      onwarn: (warning, warn) => warning.code === "MODULE_LEVEL_DIRECTIVE" || warn(warning),
-    },
+    // The "use client" directives of libraries mean nothing without a server that renders.
+    rolldownOptions: { checks: { moduleLevelDirective: false } },
   },
   server: {
     fs: { allow: [".", docs] },

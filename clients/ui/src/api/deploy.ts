@@ -33,6 +33,7 @@ async function request(
     if (Revision === version) throw error;
     throw new Error(
       `Someone else has deployed revision ${Revision} of ${stack} in the meantime, so nothing was changed. Your input is kept.`,
+      { cause: error },
     );
   }
 }

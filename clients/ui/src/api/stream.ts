@@ -15,7 +15,7 @@ export interface StreamHandlers {
 }
 
 export interface Stream {
-  write: (bytes: Uint8Array) => void;
+  write: (bytes: Uint8Array<ArrayBuffer>) => void;
   /** Ends the stream without a call of onEnd. */
   close: () => void;
 }
