@@ -14,6 +14,7 @@
 #include "labels/routes.h"
 #include "labels/storage_policy.h"
 #include "workloads/services/spec/scheduled_jobs.h"
+#include "workloads/services/spec/spec.h"
 
 namespace services {
 namespace {
@@ -55,6 +56,15 @@ std::string serviceLabelError(const std::string& key, const std::string& value) 
   return labels::Problem{key, 0, "unknown label", nearest}.message();
 }
 
+// Whether a route of our own labels sends its requests to the service's tasks.
+bool routesToTasks(const labels::Routes& routes) {
+  return std::ranges::any_of(routes.routers, [&routes](const labels::Router& router) {
+    const auto service =
+        std::ranges::find(routes.services, router.service, &labels::RoutedService::name);
+    return router.hasOwnLabels && service != routes.services.end() && service->isOwn();
+  });
+}
+
 // The labels of other load balancers only cause warnings, but our timeouts can refer to their
 // routers.
 std::vector<std::string> routeLabelErrors(const ServiceSpec& spec) {
@@ -64,7 +74,12 @@ std::vector<std::string> routeLabelErrors(const ServiceSpec& spec) {
     source.labels.insert(given.begin(), given.end());
   for (int attempt = 0; attempt < 2; attempt++) {
     try {
-      return labels::routesOf(source).refusals;
+      labels::Routes routes = labels::routesOf(source);
+      if (routesToTasks(routes) && isOnHostNetwork(readSpec(spec)))
+        routes.refusals.emplace_back(
+            "a route cannot reach a service on the host network; use an overlay network, or remove "
+            "the route");
+      return std::move(routes.refusals);
     } catch (const labels::Problem& problem) {
       if (problem.key.starts_with(routePrefix)) return {problem.message()};
     }

@@ -10,6 +10,7 @@
 #include "labels/routes.h"
 #include "labels/text.h"
 #include "workloads/services/spec/constraint.h"
+#include "workloads/services/spec/predefined_networks.h"
 #include "workloads/services/spec/scheduled_jobs.h"
 #include "workloads/services/spec/spec_json.h"
 #include "workloads/services/spec/task_files.h"
@@ -207,6 +208,13 @@ std::vector<std::string> warningsOf(const Spec& spec) {
                          " has no effect; use node.labels.KEY or engine.labels.KEY");
   }
   return warnings;
+}
+
+bool isOnHostNetwork(const Spec& spec) {
+  return std::ranges::any_of(spec.networks, [](const ServiceNetwork& each) {
+    const std::optional<overlay::Network> local = nodeLocalNetwork(each.target);
+    return local && local->name == "host";
+  });
 }
 
 }  // namespace services

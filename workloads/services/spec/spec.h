@@ -111,6 +111,8 @@ struct ServiceSpec;  // spec_json.h
 // Ignores members that are invalid.
 Spec readSpec(const ServiceSpec& spec);
 
+bool isOnHostNetwork(const Spec& spec);
+
 // Returns the mode as it is written, which the labels of swarm-cronjob do not change.
 Mode givenMode(const ServiceSpec& spec);
 

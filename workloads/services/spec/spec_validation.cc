@@ -11,7 +11,6 @@
 #include "docker/image_reference.h"
 #include "labels/protection_labels.h"
 #include "workloads/services/spec/constraint.h"
-#include "workloads/services/spec/predefined_networks.h"
 #include "workloads/services/spec/rpc_error.h"
 #include "workloads/services/spec/spec_json.h"
 
@@ -110,11 +109,7 @@ std::string portsFault(const Value& endpoint) {
 
 // Swarm mode accepts these specs, and then rejects every task.
 std::string hostNetworkFault(const Spec& spec) {
-  auto isHost = [](const ServiceNetwork& each) {
-    std::optional<overlay::Network> local = nodeLocalNetwork(each.target);
-    return local && local->name == "host";
-  };
-  if (std::none_of(spec.networks.begin(), spec.networks.end(), isHost)) return {};
+  if (!isOnHostNetwork(spec)) return {};
   if (spec.networks.size() > 1) return "a service on the host network cannot join other networks";
   bool usesIngress = std::any_of(spec.ports.begin(), spec.ports.end(),
                                  [](const ServicePort& each) { return !each.onHost; });

@@ -46,3 +46,19 @@ Test(service_labels, a_container_label_on_the_service_draws_a_warning) {
   cr_expect(
       services::misplacedLabelWarnings(specWithLabels(R"("io.drover.lock":"true")", "")).empty());
 }
+
+Test(service_labels, a_route_to_tasks_on_the_host_network_is_an_error) {
+  const auto errorsOn = [](const std::string& network, const std::string& labels) {
+    return services::labelErrors(services::ServiceSpec(
+        R"({"Name":"web","Labels":{)" + labels +
+        R"(},"TaskTemplate":{"ContainerSpec":{"Image":"i"},"Networks":[{"Target":")" + network +
+        R"("}]}})"));
+  };
+  const std::string route = R"("io.drover.lb.web.host":"a.example")";
+  cr_assert_eq(errorsOn("host", route).size(), 1);
+  cr_expect(errorsOn("host", route)[0].contains("host network"));
+  cr_expect(errorsOn("shop", route).empty());
+  cr_expect(errorsOn("host", "").empty());
+  cr_expect(errorsOn("host", route + R"(,"io.drover.lb.web.service":"shop/web")").empty());
+  cr_expect(errorsOn("host", R"j("traefik.http.routers.t.rule":"Host(`a`)")j").empty());
+}
