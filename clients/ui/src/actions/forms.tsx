@@ -341,7 +341,7 @@ export function choiceForm(
     subject: `the ${kind}`,
     description: isNetworks
       ? "Containers on the same network reach each other by name."
-      : "Each secret becomes a file in /run/secrets.",
+      : "A secret that you add becomes the file /run/secrets/NAME, even if it replaces one with another file name. To change only the content, use Rotate under Secrets.",
     mapping: kind,
     fields: { text: { ...own, label, kind, about: "one network", initial: Object.keys(chosen).join("\n") } },
     changes({ text = "" }) {
