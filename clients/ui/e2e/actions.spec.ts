@@ -287,6 +287,29 @@ test("a volume gets a policy and moves, and prune spares it", async ({ page }, t
   expect((await docker("volume", "ls", "-q")).split("\n")).toEqual(expect.not.arrayContaining(["unused"]));
 });
 
+test("a removed volume is restored while a new one has its name", async ({ page }) => {
+  const inVolume = (name: string, script: string) =>
+    docker("run", "--rm", "-v", `${name}:/data`, "busybox", "sh", "-c", script);
+  await docker("volume", "create", "--label", "io.drover.snapshot.schedule=1h", "gone");
+  await inVolume("gone", "echo orders >/data/file");
+  drover("volume", "snapshot", "--name", "last", "gone");
+  await docker("volume", "rm", "gone");
+  await docker("volume", "create", "gone");
+
+  await page.goto("volumes?filter=state:removed gone");
+  await page.getByText("Removed", { exact: true }).click();
+  await button(row(page, "gone"), "gone").click();
+  await button(page, "Actions for last").click();
+  await expect(page.getByRole("menuitem")).toHaveText([/Restore to a new volume/, /Download/, /Forget/]);
+  await page.getByRole("menuitem", { name: "Restore to a new volume" }).click();
+  await submit(page, "Restore to a new volume");
+  await expect(dialogOf(page).getByRole("alert")).toContainText("gone");
+  await submit(page, "Restore to a new volume", { "Name of the new volume": "back" });
+  await expect(dialogOf(page)).toContainText(/restored/i);
+  expect(await inVolume("back", "cat /data/file")).toBe("orders");
+  await docker("volume", "rm", "gone", "back");
+});
+
 test("a directory is listed as unprotected, and then gets a snapshot", async ({ page }, testInfo) => {
   const directory = testInfo.outputPath("notes");
   await mkdir(directory, { recursive: true });

@@ -4,7 +4,7 @@ import type { Snapshot, VolumeStatus } from "../api/drover";
 import { Lines } from "../components/values";
 import { docker, option } from "../model/commands";
 import { lines, parseLabels } from "../model/input";
-import { keyOf } from "../model/volumes";
+import { isRemoved, keyOf } from "../model/volumes";
 import { action, forEach, type Action, type Context } from "./action";
 
 async function job(volume: string, verb: string, body: object, { progress }: Context) {
@@ -42,7 +42,7 @@ export function removeVolume(id: string): Action {
     permission: "deploy",
     title: `Remove ${id}`,
     description:
-      "The volume's data is deleted. Its snapshots are kept for a limited time, and its backups stay.",
+      "The volume's data is deleted. Its snapshots are kept for a limited time, and its backups stay. To find them, select Removed in the list of volumes.",
     confirmation: id,
     ...removeVolumes([id]),
   };
@@ -90,9 +90,11 @@ export function snapshotActions(
   const file = `${volume.replace(/.*\//, "")}${isDump ? "" : ".tar"}`;
   const group = status.Group;
   const reference = `${volume}@${ID}`;
+  const argument = isRemoved(status) ? `${key}@${ID}` : reference;
   const together = group.length > 1 ? ` This applies to its whole group: ${group.join(", ")}.` : "";
   return [
     !isDump &&
+      !isRemoved(status) &&
       action({
         label: "Restore",
         permission: "deploy",
@@ -109,8 +111,18 @@ export function snapshotActions(
         permission: "deploy",
         title: `Restore ${reference} to a new volume`,
         needsQuorum: true,
-        fields: { name: { label: "Name of the new volume", isRequired: true } },
-        command: ({ name }) => docker("drover volume restore", option("--to", name), reference),
+        fields: {
+          name: {
+            label: "Name of the new volume",
+            isRequired: true,
+            ...(isRemoved(status) &&
+              status.Kind === "volume" && {
+                initial: volume,
+                hint: `Under its own name, the volume gets its labels and its policy back.${together}`,
+              }),
+          },
+        },
+        command: ({ name }) => docker("drover volume restore", option("--to", name), argument),
         run: ({ name }, context) => job(key, "restore", { Snapshot: ID, To: name }, context),
       }),
     action({
@@ -119,7 +131,7 @@ export function snapshotActions(
       title: `Download ${reference}`,
       description:
         "The browser holds the whole archive until it is saved. Use the command for a large volume.",
-      command: () => `${docker("drover volume export", reference)} > ${file}`,
+      command: () => `${docker("drover volume export", argument)} > ${file}`,
       async run() {
         saveFile(
           file,
@@ -136,7 +148,7 @@ export function snapshotActions(
         description: "The snapshot is deleted from the nodes. A backup of it stays.",
         confirmation: volume,
         isDangerous: true,
-        command: () => docker("drover volume forget", reference),
+        command: () => docker("drover volume forget", argument),
         run: () => remove(path`/drover/volumes/${key}/snapshots/${ID}`),
       }),
   ];

@@ -132,6 +132,10 @@ export function useDataInventory(): UseQueryResult<VolumeStatus[]> {
   return useClusterRead("volume", "/drover/volumes", { every: 10, query: { all: 1 } });
 }
 
+export function useRemovedVolumes(): UseQueryResult<VolumeStatus[]> {
+  return useClusterRead("volume", "/drover/volumes", { every: 10, query: { removed: 1 } });
+}
+
 export function useRoutes(): UseQueryResult<Balancer> {
   return useClusterRead("service", "/drover/balance", { every: 10 });
 }

@@ -20,9 +20,13 @@ export function isVolume(status: VolumeStatus | undefined): boolean {
   return status?.Kind !== "directory" && status?.Kind !== "dump";
 }
 
-/** What identifies it in a URL. The names of directories and dumps contain slashes. */
+export function isRemoved(status: VolumeStatus | undefined): boolean {
+  return status?.State === "removed";
+}
+
+/** What identifies it in a URL. The names of directories and dumps contain slashes, and a removed volume's may be reused. */
 export function keyOf(name: string, status: VolumeStatus | undefined): string {
-  return status && !isVolume(status) ? status.ID : name;
+  return status && (!isVolume(status) || isRemoved(status)) ? status.ID : name;
 }
 
 export function volumeRows(
@@ -64,7 +68,18 @@ export function volumeRows(
   ];
 }
 
+export function removedRows(removed: VolumeStatus[]): VolumeRow[] {
+  return removed.map((status) => ({
+    id: status.ID,
+    name: status.Name,
+    node: status.Home,
+    status,
+    users: [],
+  }));
+}
+
 export function rowState({ status, unprotected, users }: VolumeRow): State {
+  if (isRemoved(status)) return { tone: "off", text: "Removed" };
   if (status) return volumeState(status);
   if (unprotected) return { tone: unprotected.LastError ? "bad" : "warn", text: "Unprotected" };
   return users.length > 0 ? { tone: "ok", text: "In use" } : { tone: "off", text: "Unused" };

@@ -3,7 +3,14 @@ import { Link } from "wouter";
 import { editPolicy } from "../../actions/policy";
 import * as actions from "../../actions/volumes";
 import { path } from "../../api/client";
-import { useBackupTargets, useIsClustered, useNodes, useRead, useVolumes } from "../../api/queries";
+import {
+  useBackupTargets,
+  useIsClustered,
+  useNodes,
+  useRead,
+  useRemovedVolumes,
+  useVolumes,
+} from "../../api/queries";
 import type { Snapshot, SnapshotList } from "../../api/drover";
 import { linkTo } from "../../app/location";
 import { ActionMenu } from "../../components/buttons";
@@ -15,7 +22,7 @@ import { docker } from "../../model/commands";
 import { bytes, seconds, sentence } from "../../model/format";
 import { labelLines } from "../../model/input";
 import { isUp } from "../../model/states";
-import { isVolume, keyOf, rowState, type VolumeRow } from "../../model/volumes";
+import { isRemoved, isVolume, keyOf, removedRows, rowState, type VolumeRow } from "../../model/volumes";
 import { ContainerTable } from "../containers/columns";
 import { useVolumeRows } from "./Volumes";
 
@@ -36,7 +43,9 @@ function Snapshots({
     query: { backups: ofTarget && 1 },
     enabled: !!status,
   });
-  const empty = (
+  const empty = isRemoved(status) ? (
+    <Empty text={`This volume has no ${ofTarget ? "backups" : "snapshots"} left.`} />
+  ) : (
     <Empty
       text={`This volume has no ${ofTarget ? "backups" : "snapshots"} yet.`}
       action={actions.takeSnapshot(name, status)}
@@ -184,10 +193,23 @@ function Details({ row }: { row: VolumeRow }): ReactElement {
   );
 }
 
+function Removed({ row }: { row: VolumeRow }): ReactElement {
+  return (
+    <Page title={row.name} state={rowState(row)}>
+      <PageTabs
+        tabs={{
+          Snapshots: <Snapshots row={row} />,
+          Backups: row.status?.Policy["io.drover.backup.target"] && <Snapshots row={row} ofTarget />,
+        }}
+      />
+    </Page>
+  );
+}
+
 export default function VolumePage({ id }: { id: string }): ReactElement {
   const rows = useVolumeRows();
   const row = rows.find((each) => each.id === id) ?? rows.find((each) => each.name === id);
-  return (
-    <Loaded query={useVolumes()}>{() => (row ? <Details row={row} /> : <Missing kind="volume" />)}</Loaded>
-  );
+  const removed = removedRows(useRemovedVolumes().data ?? []).find((each) => each.id === id);
+  const missing = removed ? <Removed row={removed} /> : <Missing kind="volume" />;
+  return <Loaded query={useVolumes()}>{() => (row ? <Details row={row} /> : missing)}</Loaded>;
 }

@@ -1,14 +1,30 @@
 import { useMemo, type ReactElement } from "react";
 import { newVolume, pruneVolumes } from "../../actions/volumes";
-import { useContainers, useDataInventory, useIsClustered, useRead, useVolumes } from "../../api/queries";
+import {
+  useContainers,
+  useDataInventory,
+  useIsClustered,
+  useRead,
+  useRemovedVolumes,
+  useVolumes,
+} from "../../api/queries";
 import type { Volume } from "../../api/types";
+import { useParameter } from "../../app/location";
+import { Check } from "../../components/buttons";
 import { List, stateColumn } from "../../components/List";
 import { Page } from "../../components/Page";
 import { Empty, Loaded, Warning } from "../../components/states";
 import { Time } from "../../components/values";
 import { bytes, seconds, sentence } from "../../model/format";
 import { displayName } from "../../model/states";
-import { isPrunable, rowState, volumeRows, type VolumeRow } from "../../model/volumes";
+import {
+  isPrunable,
+  isRemoved,
+  removedRows,
+  rowState,
+  volumeRows,
+  type VolumeRow,
+} from "../../model/volumes";
 
 export function useVolumeRows(): VolumeRow[] {
   const [volumes, statuses, containers] = [useVolumes().data, useDataInventory().data, useContainers().data];
@@ -25,14 +41,20 @@ function useSizeOf(): (row: VolumeRow) => number | undefined {
     () => new Map(volumes?.map((each) => [`${each.Node?.Name}/${each.Name}`, each.UsageData?.Size ?? -1])),
     [volumes],
   );
-  return ({ node, name }) => {
-    const size = sizes.get(`${node}/${name}`) ?? -1;
+  return ({ node, name, status }) => {
+    const size = isRemoved(status) ? -1 : (sizes.get(`${node}/${name}`) ?? -1);
     return size < 0 ? undefined : size;
   };
 }
 
 export function Volumes(): ReactElement {
   const rows = useVolumeRows();
+  const [showsRemoved, setShowsRemoved] = useParameter("removed");
+  const removed = useRemovedVolumes().data;
+  const shown = useMemo(
+    () => (showsRemoved && removed ? [...rows, ...removedRows(removed)] : rows),
+    [rows, removed, showsRemoved],
+  );
   const sizeOf = useSizeOf();
   const volumes = useVolumes();
   // Until users and policies are known, every volume looks unused.
@@ -48,6 +70,15 @@ export function Volumes(): ReactElement {
     <Page
       title="Volumes"
       filter="Filter, or node: state:"
+      controls={
+        !!removed?.length && (
+          <Check
+            label="Removed"
+            isOn={showsRemoved !== ""}
+            onChange={(isOn) => setShowsRemoved(isOn ? "1" : "")}
+          />
+        )
+      }
       primary={newVolume}
       actions={[isComplete && pruneVolumes(rows.filter(isPrunable).map((row) => row.id))]}
     >
@@ -58,7 +89,7 @@ export function Volumes(): ReactElement {
         {() => (
           <List
             label="Volumes"
-            rows={rows}
+            rows={shown}
             idOf={(row) => row.id}
             searchable={(row) => ({
               text: row.name,
