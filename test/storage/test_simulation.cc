@@ -154,6 +154,7 @@ class StorageSimulation {
   void placeReplicas(SimulatedHost& self) {
     for (size_t v = 0; v < 2; v++) {
       std::vector<ReplicaCandidate> nodes;
+      nodes.reserve(hosts_.size());
       for (const SimulatedHost& each : hosts_)
         nodes.push_back(
             {.node = each.id,
