@@ -24,9 +24,9 @@ api::Certificates listCertificates(const catalog::ObjectStore& store, const Bala
   }
   const std::set<std::string> needed = orders.neededHosts();
   for (const auto& [host, order] : orders.orders()) {
-    if (order.state == "invalid" && !needed.contains(host)) continue;
     all.orders.push_back({host, std::string(order.state), std::string(order.challenge),
-                          order.reason, order.notBefore});
+                          order.reason, order.notBefore,
+                          order.state == "invalid" && !needed.contains(host)});
   }
   return all;
 }

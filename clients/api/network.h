@@ -111,9 +111,11 @@ struct Certificate {
 struct CertificateOrder {
   Text host, state, challenge, reason;
   int64_t notBefore = 0;
+  bool isObsolete = false;
   void fields(Fields& f) {
     f("Host", host)("State", state)("Challenge", challenge)("Reason", reason);
     f("NotBefore", notBefore, unixTime);
+    f("Obsolete", isObsolete, "The order has failed, and no route needs it any longer.");
   }
 };
 

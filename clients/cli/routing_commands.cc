@@ -1,6 +1,5 @@
 // lb and cert: the load balancer's routes, weights and certificates.
 
-#include <algorithm>
 #include <ostream>
 
 #include "clients/api/network.h"
@@ -80,13 +79,15 @@ int listCertificates(Context& context) {
              {"HOSTS", &api::Certificate::hosts},
              {"EXPIRES", [](const api::Certificate& each) { return dateOf(each.notAfter); }},
              {"SOURCE", source}});
+  bool hasFailed = false;
   for (const api::CertificateOrder& order : report.orders) {
-    if (order.state == "valid") continue;
+    if (order.state == "valid" || order.isObsolete) continue;
+    hasFailed |= order.state == "invalid";
     context.err << printable("ACME order for " + order.host + ": " + order.state +
                              (order.reason.empty() ? "" : ": " + order.reason))
                 << "\n";
   }
-  if (std::ranges::count(report.orders, "invalid", &api::CertificateOrder::state) > 0)
+  if (hasFailed)
     context.err << "A failed order is repeated after a pause. \"docker drover cert retry HOST\" "
                    "repeats it now.\n";
   return exitSuccess;

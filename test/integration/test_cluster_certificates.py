@@ -33,7 +33,7 @@ def test_a_route_without_a_certificate_raises_an_alert_when_its_order_fails(clus
                what=lambda: str(orders(one)))
     assert orders(one)["lo_st.example"]["Reason"].startswith("the server refused the order: Order included DNS")
     tidy(cluster)
-    wait_until(lambda: "lo_st.example" not in orders(one))
+    wait_until(lambda: orders(one)["lo_st.example"]["Obsolete"])
     assert "no route needs a certificate" in error(one, "cert", "retry", "lo_st.example")
 
 

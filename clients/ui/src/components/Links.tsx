@@ -14,7 +14,7 @@ function secureHost(url: string): string | undefined {
 /** An order that renews a certificate keeps no visitor out. */
 function certificateState(url: string, known?: Certificates): State | undefined {
   const host = secureHost(url);
-  const order = known?.Orders.find(({ Host }) => Host === host);
+  const order = known?.Orders.find(({ Host, Obsolete }) => Host === host && !Obsolete);
   const names = [host, host?.replace(/^[^.]+/, "*")];
   if (!order || known?.Certificates.some(({ Hosts }) => Hosts.some((each) => names.includes(each))))
     return undefined;
@@ -39,7 +39,9 @@ export function Links({ containers }: { containers: Container[] }): ReactNode {
   );
   if (states.size === 0) return null;
   const failedOrder = (url: string) =>
-    certificates?.Orders.find(({ Host, State }) => State === "invalid" && Host === secureHost(url));
+    certificates?.Orders.find(
+      ({ Host, State, Obsolete }) => State === "invalid" && !Obsolete && Host === secureHost(url),
+    );
   return (
     <ul className="links" aria-label="URLs">
       {[...states].map(([url, { tone, text }]) => (

@@ -101,12 +101,14 @@ function CertificateList(): ReactElement {
     <Loaded query={useRead<Certificates>("certificate", "/drover/certificates", { every: 10 })}>
       {({ Certificates, Orders }) => (
         <>
-          {Orders.filter(({ State }) => State !== "valid").map(({ Host, State, Reason }) => (
-            <Warning key={Host}>
-              {[`ACME order for ${Host}`, State, Reason].filter(Boolean).join(": ")}{" "}
-              {State === "invalid" && <ActionButton action={retryCertificate(Host)} />}
-            </Warning>
-          ))}
+          {Orders.filter(({ State, Obsolete }) => State !== "valid" && !Obsolete).map(
+            ({ Host, State, Reason }) => (
+              <Warning key={Host}>
+                {[`ACME order for ${Host}`, State, Reason].filter(Boolean).join(": ")}{" "}
+                {State === "invalid" && <ActionButton action={retryCertificate(Host)} />}
+              </Warning>
+            ),
+          )}
           <List
             label="Certificates"
             rows={Certificates}
