@@ -12,6 +12,7 @@
 #include "proxy/api/protection_guard.h"
 #include "proxy/http/json_body.h"
 #include "proxy/http/respond.h"
+#include "workloads/apps/model/route_ports.h"
 #include "workloads/apps/port_checks.h"
 #include "workloads/apps/second_writers.h"
 #include "workloads/orchestrator/model/container_labels.h"
@@ -183,6 +184,11 @@ base::Task<> ServiceCalls::update(Exchange& exchange, RouteMatch match) {
     if (!unprotected.ok()) warning = co_await parts_.images.whyIgnoresRegistry(image, update.auth);
     if (!warning.empty()) warnings.push_back(std::move(warning));
   }
+  if (const auto move = apps::routeMoveByUpdate(apps::JsonEdit(parts_.edits.service(service).spec),
+                                                apps::JsonEdit(spec.text()));
+      move && !update.rollsBack)
+    warnings.push_back("service " + parts_.edits.service(service).asked.name + ": " +
+                       apps::routeMoveWarning(*move));
   std::string answer = scheduler::withWarnings(R"({"Warnings":null})", warnings) + "\n";
   guardService(exchange, parts_.edits.service(service));
   refuseBesideContainers(parts_, parts_.directory, spec);

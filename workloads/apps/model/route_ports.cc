@@ -57,7 +57,13 @@ std::optional<labels::RouteMove> routeMoveToNodePort(const JsonEdit& service, co
 
 std::optional<labels::RouteMove> routeMoveByUpdate(const JsonEdit& running,
                                                    const JsonEdit& wanted) {
-  return labels::findRouteMove(routedPartOfTask(running).text(), routedPartOfTask(wanted).text());
+  // A route in the service's own labels does not follow the ports of its tasks.
+  const auto routedPart = [](const JsonEdit& service) {
+    JsonEdit copy(service.text());
+    copy.erase("Labels");
+    return routedPartOfTask(copy).text();
+  };
+  return labels::findRouteMove(routedPart(running), routedPart(wanted));
 }
 
 std::string routeMoveWarning(const labels::RouteMove& move) {

@@ -11,6 +11,7 @@
 #include "labels/quantity.h"
 #include "labels/routes.h"
 #include "workloads/services/spec/service_labels.h"
+#include "workloads/services/spec/spec.h"
 #include "workloads/services/spec/spec_json.h"
 #include "workloads/services/store/clone.h"
 
@@ -84,6 +85,11 @@ std::vector<std::string> routeWarnings(const ServiceSpec& spec, const ingress::B
     labels::Routes routes = labels::routesOf(source);
     for (std::string& each : balancer.warningsFor(routes))
       routes.warnings.push_back(std::move(each));
+    if (!routes.routers.empty() && isOnHostNetwork(readSpec(spec)) &&
+        std::ranges::any_of(routes.services, &labels::RoutedService::isOwn))
+      routes.warnings.emplace_back(
+          "drover's load balancer cannot reach tasks on the host network, so it responds to their "
+          "routes with 503");
     return std::move(routes.warnings);
   } catch (const labels::Problem& problem) {
     return {"drover's load balancer does not serve this service: " + problem.message()};
