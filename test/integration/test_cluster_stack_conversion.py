@@ -218,14 +218,15 @@ def test_a_stack_has_to_fit_the_node_of_the_projects_volume(cluster, tmp_path):
     one.docker(*compose, "down", "--volumes")
 
 
-def test_an_unhealthy_project_is_not_converted(cluster, tmp_path):
+@pytest.mark.parametrize("check, cause", [("retries: 1", b"is unhealthy"), ("start_period: 1h", b"has not passed")])
+def test_an_unhealthy_project_is_not_converted(cluster, tmp_path, check, cause):
     text = "services:\n  web:\n    image: busybox\n    init: true\n    command: sleep 1d\n"
-    text += "    healthcheck: {test: 'false', interval: 1s, retries: 1}\n"
+    text += f"    healthcheck: {{test: 'false', interval: 1s, {check}}}\n"
     (tmp_path / "compose.yaml").write_text(text)
     compose = "compose", "--project-directory", tmp_path, "-p", "sick"
     cluster[0].docker(*compose, "up", "--detach")
     route = "/drover/stacks/sick/deploy?dry-run=1&without-project=1&resolve-image=never"
-    wait_until(lambda: b"sick-web-1 is unhealthy" in cluster[0].api.post(route, {"Files": {"compose.yaml": text}}).body)
+    wait_until(lambda: cause in cluster[0].api.post(route, {"Files": {"compose.yaml": text}}).body)
     cluster[0].docker(*compose, "down")
 
 
@@ -238,6 +239,38 @@ def test_a_deploy_warns_if_a_new_loopback_port_moves_a_route(cluster):
     files = {"compose.yaml": text + "    ports: ['127.0.0.1:9102:9100']\n"}
     plan = cluster[0].api.post(route + "&dry-run=1", {"Files": files}).json()
     assert "uses port 9100 instead of 80" in str(plan["Warnings"])
+    update = "service", "update", "--detach", "--publish-add", "mode=host,target=9100,published=9105", "moved_web"
+    assert b"uses port 9100 instead of 80" in cluster[0].cli(*update).stderr
+
+
+def test_a_route_to_the_host_network_is_refused_or_draws_a_warning(cluster):
+    def plan(label):
+        text = f"services: {{web: {{image: busybox, network_mode: host, labels: ['{label}']}}}}"
+        route = "/drover/stacks/hosted/deploy?dry-run=1&resolve-image=never"
+        return cluster[0].api.post(route, {"Files": {"compose.yaml": text}})
+
+    assert "cannot reach a service on the host network" in plan("io.drover.lb.web.host=hosted.example").message
+    warnings = plan("traefik.http.routers.web.rule=Host(`hosted.example`)").json()["Warnings"]
+    assert "cannot reach tasks on the host network" in str(warnings)
+
+
+def test_the_reservations_of_a_converted_project_count_together(cluster, tmp_path):
+    text = "volumes: {data: {}}\nservices:\n"
+    for name in "ab":
+        text += f"  {name}: {{image: busybox, init: true, command: sleep 1d, volumes: ['data:/data']%(more)s}}\n"
+    (tmp_path / "compose.yaml").write_text(text % {"more": ""})
+    compose = "compose", "--project-directory", tmp_path, "-p", "pair"
+    cluster[0].docker(*compose, "up", "--detach")
+    cpus = cluster[0].direct.get("/info").json()["NCPU"]
+
+    def plan(share):
+        more = f", deploy: {{resources: {{reservations: {{cpus: '{cpus * share:.2f}'}}}}}}"
+        route = "/drover/stacks/pair/deploy?dry-run=1&without-project=1&resolve-image=never"
+        return cluster[0].api.post(route, {"Files": {"compose.yaml": text % {"more": more}}})
+
+    wait_until(lambda: plan(0.4).status == 200, what=lambda: plan(0.4).body)
+    assert "insufficient resources" in plan(0.75).message
+    cluster[0].docker(*compose, "down", "--volumes")
 
 
 def test_a_network_that_two_hosts_have_prevents_a_conversion(cluster):

@@ -161,6 +161,7 @@ base::Task<> Checks::check(const StackSpecs& wanted, const StackSpecs& live, boo
   const PortChecks ports{context.nodes, context.index, site_.services.directory, site_.balancer,
                          absentProject};
   std::vector<services::ServiceSpec> changed;
+  std::map<std::string, labels::Resources> convertedByNode;
   const auto stopped = std::ranges::find_if(plan.changes, [this](const Change& each) {
     return each.kind == "service" && each.removesObject() &&
            site_.services.directory.progressOf(*stacks_.service(each.name)).running > 0;
@@ -195,7 +196,11 @@ base::Task<> Checks::check(const StackSpecs& wanted, const StackSpecs& live, boo
                                   ", or deploy with --force to take it over");
       checkNodesFollow(site_, change, text, running, plan);
       change.unplaced = whyUnplaced(service, !running && absentProject.empty());
-      if (!absentProject.empty()) requireRoomAfterConversion(service, volumes, absentProject);
+      if (!absentProject.empty()) {
+        labels::Resources reserved = service.asked.reserve;
+        if (!volumes.node.empty()) reserved = convertedByNode[volumes.node] += reserved;
+        requireRoomAfterConversion(service, volumes, std::move(reserved), absentProject);
+      }
       if (const auto move =
               running ? routeMoveByUpdate(JsonEdit(running->spec), JsonEdit(text)) : std::nullopt)
         plan.warnings.push_back(

@@ -59,9 +59,10 @@ class Checks {
                              const services::VolumeHomes::Home& volumes, const Plan& plan);
   void checkSuccessor(const services::Service& service, const services::Service& running,
                       const services::VolumeHomes::Home& volumes, Plan& plan);
+  // `added` is the service's reservation, and those of earlier services with volumes on its node.
   void requireRoomAfterConversion(const services::Service& service,
                                   const services::VolumeHomes::Home& volumes,
-                                  const std::string& project);
+                                  labels::Resources added, const std::string& project);
   void warnOfUnplacedBind(const services::Service& service, Plan& plan) const;
   void checkPorts(const StackSpecs& wanted, const StackSpecs& live) const;
   std::string whyUnplaced(const services::Service& service, bool isNew, std::string onlyNode = {},

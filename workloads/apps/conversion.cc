@@ -22,7 +22,7 @@ struct ProjectContainer {
   cluster::Node node;
   std::string id, service, spec, imageId;
   std::vector<std::string> names, volumes;
-  bool isUnhealthy;
+  std::string health;  // empty unless it runs and has a check
 };
 
 std::vector<ProjectContainer> containersOfProject(const catalog::Context& c,
@@ -39,7 +39,7 @@ std::vector<ProjectContainer> containersOfProject(const catalog::Context& c,
       const cluster::Record* spec = c.records.find(node.id, catalog::specRecordOf(entry->first));
       if (!spec) throw base::ApiError(503, "the configuration of service " + *key + " is unknown");
       found.push_back({node, entry->first, *key, spec->value, facts.imageId, facts.names,
-                       facts.volumes, facts.running && facts.health == "unhealthy"});
+                       facts.volumes, facts.running ? std::string(facts.health) : ""});
     }
   }
   return found;
@@ -157,7 +157,11 @@ void requireSameDeployKeys(const std::string& service, const ProjectContainer& c
 }
 
 void requireHealthy(const ProjectContainer& container) {
-  if (container.isUnhealthy)
+  if (container.health == "starting")
+    throw base::ApiError(409, "container " + container.names.front() +
+                                  " has not passed its health check yet, and a stack sends no "
+                                  "requests to such a container; wait until it is healthy");
+  if (container.health == "unhealthy")
     throw base::ApiError(409, "container " + container.names.front() +
                                   " is unhealthy, and a stack stops such a container; correct its "
                                   "health check, and run \"docker compose up -d\" first");
@@ -256,10 +260,10 @@ base::Task<> refuseDifferentProject(const Site& site, std::string project,
     if (site.overlay.networks.find(network.first)) continue;
     // The conversion removes a network by its name, which reaches only one of them.
     if (c.objects.holders(docker::ObjectKind::network, network.first).size() > 1)
-      throw base::ApiError(
-          409,
-          "several nodes have their own network " + network.first +
-              ", and the stack could not create it; remove those that the project does not use");
+      throw base::ApiError(409, "several nodes have their own network " + network.first +
+                                    ", and the stack could not create it; remove those that the "
+                                    "project does not use, with \"docker network rm NODE/" +
+                                    network.first + "\"");
     co_await requireUnsharedNetwork(c, network.first, containers);
   }
   const LabelsByWorkload workloads = workloadsAfterConversion(site, project, wanted);

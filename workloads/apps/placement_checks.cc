@@ -200,8 +200,7 @@ void Checks::checkSuccessor(const services::Service& service, const services::Se
 // Compose ignores placement constraints and reserved CPUs, and a paused node keeps its containers.
 void Checks::requireRoomAfterConversion(const services::Service& service,
                                         const services::VolumeHomes::Home& volumes,
-                                        const std::string& project) {
-  labels::Resources added = service.asked.reserve;
+                                        labels::Resources added, const std::string& project) {
   scheduler_.eachContainer([&](const scheduler::Container& each) {
     const auto label = each.labels.find("com.docker.compose.project");
     if (label != each.labels.end() && label->second == project) added -= each.reserved;
