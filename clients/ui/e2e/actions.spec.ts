@@ -299,6 +299,9 @@ test("a removed volume is restored while a new one has its name", async ({ page 
   await page.goto("volumes?filter=state:removed gone");
   await page.getByText("Removed", { exact: true }).click();
   await button(row(page, "gone"), "gone").click();
+  await page.getByRole("tab", { name: "Backups" }).click();
+  await expect(page.getByText("no backups left")).toBeVisible();
+  await page.getByRole("tab", { name: "Snapshots" }).click();
   await button(page, "Actions for last").click();
   await expect(page.getByRole("menuitem")).toHaveText([/Restore to a new volume/, /Download/, /Forget/]);
   await page.getByRole("menuitem", { name: "Restore to a new volume" }).click();
@@ -358,11 +361,23 @@ test("the log of a removed task is searched", async ({ page }) => {
 test("an image is removed, and a failed pull says why", async ({ page }) => {
   await docker("create", "--name=source", "busybox");
   await docker("commit", "source", "team/tool:1");
+  await docker("commit", "--change", "LABEL kept=1", "source", "team/stopped:1");
   await docker("rm", "source");
+  await docker(
+    "service",
+    "create",
+    "-d",
+    "--no-resolve-image",
+    "--replicas=0",
+    "--name=idle",
+    "team/stopped:1",
+  );
   await page.goto("images");
-  await expect((await fromMenu(page, "Prune")).locator(".affected")).toHaveText("team/tool:1");
+  await expect((await fromMenu(page, "Prune")).locator(".affected")).toContainText("team/tool:1");
   await complete(page, "Prune");
   await expect(row(page, "team/tool")).toHaveCount(0);
+  await expect(row(page, "team/stopped")).toBeVisible();
+  await docker("service", "rm", "idle");
   await button(page, "Pull image").click();
   await submit(page, "Pull image", { Image: "127.0.0.1:9/none" });
   await expect(dialogOf(page).getByRole("alert")).toContainText("127.0.0.1:9");

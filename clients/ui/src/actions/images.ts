@@ -1,4 +1,4 @@
-import { remove } from "../api/client";
+import { post, remove } from "../api/client";
 import { pullImage } from "../api/operations";
 import type { Image } from "../api/types";
 import { docker } from "../model/commands";
@@ -21,12 +21,27 @@ export const pull = action({
   run: ({ image }, { progress }) => pullImage(image.trim(), progress),
 });
 
-export function removeImages(label: string, images: Image[]): Action {
-  const names = images.flatMap(namesOf);
+// Only droverd knows which images the services and the stored revisions need.
+export function pruneImages(withoutContainer: Image[]): Action {
   return action({
-    label,
-    permission: label === "Prune" ? "manage" : "deploy",
-    title: label === "Prune" ? "Remove unused images" : `Remove ${names[0]}`,
+    label: "Prune",
+    permission: "manage",
+    title: "Remove unused images",
+    description:
+      "Each node removes the images that none of its containers uses. Two copies stay of each image that a service or a stack's revision needs. One that no registry has cannot be pulled again. No container uses these:",
+    affected: withoutContainer.flatMap(namesOf),
+    isDangerous: true,
+    command: () => docker("image prune --all"),
+    run: () => post("/images/prune", { query: { filters: { dangling: ["false"] } } }).then(() => undefined),
+  });
+}
+
+export function removeImage(image: Image): Action {
+  const names = namesOf(image);
+  return action({
+    label: "Remove",
+    permission: "deploy",
+    title: `Remove ${names[0]}`,
     description: "These images are removed from all nodes. One that no registry has cannot be pulled again.",
     affected: names,
     isDangerous: true,

@@ -36,13 +36,14 @@ function removeVolumes(ids: string[]): Pick<Action, "isDangerous" | "affected" |
   };
 }
 
-export function removeVolume(id: string): Action {
+export function removeVolume(id: string, hasPolicy: boolean): Action {
   return {
     label: "Remove",
     permission: "deploy",
     title: `Remove ${id}`,
-    description:
-      "The volume's data is deleted. Its snapshots are kept for a limited time, and its backups stay. To find them, select Removed in the list of volumes.",
+    description: !hasPolicy
+      ? "The volume's data is deleted, and it has no snapshot or backup."
+      : "The volume's data is deleted. Its snapshots are kept for a limited time, and its backups stay. To find them, select Removed in the list of volumes.",
     confirmation: id,
     ...removeVolumes([id]),
   };
@@ -55,7 +56,7 @@ export function pruneVolumes(unused: string[]): Action {
     permission: "manage",
     title: "Remove unused volumes",
     description:
-      "No container uses these volumes, and they have neither a lock nor a storage policy. Their data is deleted.",
+      "No container or service uses these volumes, and they have neither a lock nor a storage policy. Their data is deleted.",
     confirmation: "prune",
     ...removeVolumes(unused),
   };

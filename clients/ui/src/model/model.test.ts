@@ -1,7 +1,7 @@
 import { execFileSync } from "node:child_process";
 import { describe, expect, test } from "vitest";
 import type { VolumeStatus } from "../api/drover";
-import type { ClusterNode, Container } from "../api/types";
+import type { ClusterNode, Container, Service, Volume } from "../api/types";
 import { docker, option, splitWords } from "./commands";
 import { parseListing } from "./files";
 import { matcher } from "./filter";
@@ -184,6 +184,14 @@ describe("states", () => {
         .filter(isPrunable)
         .map((row) => row.id),
     ).toEqual(["b/twice", "free"]);
+  });
+
+  test("the volumes of a service without tasks are never pruned", () => {
+    const volumes = ["shop_data", "db-2-files", "db-2"].map((Name) => ({ Name }) as Volume);
+    const Mounts = [{ Source: "shop_data" }, { Source: "db-{{.Task.Slot}}-files" }, { Target: "/anonymous" }];
+    const stopped = { Spec: { TaskTemplate: { ContainerSpec: { Mounts } } } } as Service;
+    const prunable = volumeRows(volumes, [], [], [stopped]).filter(isPrunable);
+    expect(prunable.map((row) => row.id)).toEqual(["db-2"]);
   });
 
   test("a directory is listed with its users, and is never pruned", () => {

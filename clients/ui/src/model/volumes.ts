@@ -1,5 +1,5 @@
 import type { VolumeStatus } from "../api/drover";
-import type { Container, Volume } from "../api/types";
+import type { Container, Service, Volume } from "../api/types";
 import { groupBy } from "./stacks";
 import { volumeState, type State } from "./states";
 
@@ -14,6 +14,7 @@ export interface VolumeRow {
   /** Set if a running container writes to it and it has no policy. */
   unprotected?: VolumeStatus;
   users: Container[];
+  hasService?: boolean;
 }
 
 export function isVolume(status: VolumeStatus | undefined): boolean {
@@ -33,6 +34,7 @@ export function volumeRows(
   volumes: Volume[],
   inventory: VolumeStatus[],
   containers: Container[],
+  services: Service[] = [],
 ): VolumeRow[] {
   const statuses = inventory.filter((each) => each.State !== "unprotected");
   const unprotected = inventory.filter((each) => each.State === "unprotected");
@@ -46,6 +48,7 @@ export function volumeRows(
     return {
       id: isAmbiguous ? `${node}/${name}` : name,
       volume,
+      hasService: isOfService(name, services),
       name,
       node,
       status: statuses.find((each) => each.Name === name),
@@ -78,13 +81,25 @@ export function removedRows(removed: VolumeStatus[]): VolumeRow[] {
   }));
 }
 
-export function rowState({ status, unprotected, users }: VolumeRow): State {
+export function rowState({ status, unprotected, users, hasService }: VolumeRow): State {
   if (isRemoved(status)) return { tone: "off", text: "Removed" };
   if (status) return volumeState(status);
   if (unprotected) return { tone: unprotected.LastError ? "bad" : "warn", text: "Unprotected" };
-  return users.length > 0 ? { tone: "ok", text: "In use" } : { tone: "off", text: "Unused" };
+  if (users.length > 0) return { tone: "ok", text: "In use" };
+  return { tone: "off", text: hasService ? "Kept for a service" : "Unused" };
 }
 
-export function isPrunable({ volume, status, unprotected, users }: VolumeRow): boolean {
-  return !status && !unprotected && users.length === 0 && volume?.Labels?.["io.drover.lock"] !== "true";
+/** Whether a service mounts the volume, even a stopped one. A template in a mount's source matches any text. */
+function isOfService(name: string, services: Service[]): boolean {
+  return services.some(({ Spec }) =>
+    Spec.TaskTemplate.ContainerSpec.Mounts?.some(({ Source = "" }) => {
+      const [first = "", ...rest] = Source.split(/\{\{.*\}\}/);
+      return rest.length > 0 ? name.startsWith(first) && name.endsWith(rest.join("")) : name === first;
+    }),
+  );
+}
+
+export function isPrunable({ volume, status, unprotected, users, hasService }: VolumeRow): boolean {
+  const isUsed = users.length > 0 || hasService;
+  return !status && !unprotected && !isUsed && volume?.Labels?.["io.drover.lock"] !== "true";
 }

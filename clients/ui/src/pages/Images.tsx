@@ -1,6 +1,6 @@
 import { useQueries } from "@tanstack/react-query";
 import type { ReactElement } from "react";
-import { namesOf, pull, removeImages } from "../actions/images";
+import { namesOf, pruneImages, pull, removeImage } from "../actions/images";
 import { get } from "../api/client";
 import { useContainers, useNodes, useRead } from "../api/queries";
 import type { Image } from "../api/types";
@@ -42,13 +42,7 @@ export default function Images(): ReactElement {
     new Set(
       [byId.get(image.Id), ...namesOf(image).map((name) => byName.get(name))].flatMap((each) => each ?? []),
     ).size;
-  const prune =
-    containers &&
-    images.data &&
-    removeImages(
-      "Prune",
-      images.data.filter((image) => usersOf(image) === 0),
-    );
+  const prune = containers && images.data && pruneImages(images.data.filter((image) => usersOf(image) === 0));
   return (
     <Page title="Images" filter="Filter, or node:" primary={pull} actions={[prune]}>
       <Loaded query={images}>
@@ -95,10 +89,7 @@ export default function Images(): ReactElement {
                 title: "",
                 width: 40,
                 render: (row) => (
-                  <ActionMenu
-                    label={`Actions for ${namesOf(row)[0]}`}
-                    actions={[removeImages("Remove", [row])]}
-                  />
+                  <ActionMenu label={`Actions for ${namesOf(row)[0]}`} actions={[removeImage(row)]} />
                 ),
               },
             ]}

@@ -179,7 +179,7 @@ function Details({ row }: { row: VolumeRow }): ReactElement {
         canHavePolicy && editPolicy(name, status, targets),
         canHavePolicy && isOfEngine && others.length > 0 && actions.moveVolume(name, others),
         status && actions.verifyVolume(name, status),
-        isOfEngine && actions.removeVolume(id),
+        isOfEngine && actions.removeVolume(id, !!status),
       ]}
     >
       <PageTabs
@@ -199,7 +199,7 @@ function Removed({ row }: { row: VolumeRow }): ReactElement {
       <PageTabs
         tabs={{
           Snapshots: <Snapshots row={row} />,
-          Backups: row.status?.Policy["io.drover.backup.target"] && <Snapshots row={row} ofTarget />,
+          Backups: <Snapshots row={row} ofTarget />,
         }}
       />
     </Page>

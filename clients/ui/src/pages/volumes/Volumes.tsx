@@ -6,6 +6,7 @@ import {
   useIsClustered,
   useRead,
   useRemovedVolumes,
+  useServices,
   useVolumes,
 } from "../../api/queries";
 import type { Volume } from "../../api/types";
@@ -28,9 +29,10 @@ import {
 
 export function useVolumeRows(): VolumeRow[] {
   const [volumes, statuses, containers] = [useVolumes().data, useDataInventory().data, useContainers().data];
+  const services = useServices().data;
   return useMemo(
-    () => volumeRows(volumes?.Volumes ?? [], statuses ?? [], containers ?? []),
-    [volumes, statuses, containers],
+    () => volumeRows(volumes?.Volumes ?? [], statuses ?? [], containers ?? [], services),
+    [volumes, statuses, containers, services],
   );
 }
 
@@ -57,9 +59,11 @@ export function Volumes(): ReactElement {
   );
   const sizeOf = useSizeOf();
   const volumes = useVolumes();
-  // Until users and policies are known, every volume looks unused.
+  // Until users, services and policies are known, every volume looks unused.
   const [containers, statuses, isClustered] = [useContainers(), useDataInventory(), useIsClustered()];
-  const isComplete = containers.isSuccess && (statuses.isSuccess || isClustered === false);
+  const services = useServices();
+  const isComplete =
+    containers.isSuccess && ((statuses.isSuccess && services.isSuccess) || isClustered === false);
   const timeColumn = (title: string, key: "LastSnapshot" | "LastBackup" | "LastVerifiedRestore") => ({
     title,
     width: 124,
