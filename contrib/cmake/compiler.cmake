@@ -2,12 +2,9 @@
 #
 # Sets DROVER_RUNTIME to the files of the C++ runtime if they are not the system's.
 
-# The cross compiler for arm64 is a release behind, and zig brings its own Clang for macOS.
+# GCC 15 never destroys a structured binding in a coroutine. zig brings its own Clang for macOS.
 if(CMAKE_CXX_COMPILER_ID STREQUAL GNU)
   set(oldest 16)
-  if(CMAKE_CROSSCOMPILING)
-    set(oldest 15)
-  endif()
 elseif(NOT APPLE)
   set(oldest 22)
 else()
