@@ -56,7 +56,7 @@ export function pruneVolumes(unused: string[]): Action {
     permission: "manage",
     title: "Remove unused volumes",
     description:
-      "No container or service uses these volumes, and they have neither a lock nor a storage policy. Their data is deleted.",
+      "No container or service uses these local volumes, and they have neither a lock nor a storage policy. Their data is deleted.",
     confirmation: "prune",
     ...removeVolumes(unused),
   };

@@ -159,6 +159,7 @@ export interface Volume {
   Driver: string;
   CreatedAt?: string;
   Labels: Labels | null;
+  Options?: Labels | null;
   UsageData?: { Size: number };
   Node?: NodeReference;
 }

@@ -178,6 +178,9 @@ describe("states", () => {
       volume("twice", "b"),
       volume("locked", "a", { "io.drover.lock": "true" }),
       volume("free", "a"),
+      volume("system", "a", { "io.drover.system": "true" }),
+      { ...volume("plugin", "a"), Driver: "nas" },
+      { ...volume("device", "a"), Options: { type: "nfs" } },
     ];
     expect(
       volumeRows(volumes, [], [user])
@@ -187,7 +190,7 @@ describe("states", () => {
   });
 
   test("the volumes of a service without tasks are never pruned", () => {
-    const volumes = ["shop_data", "db-2-files", "db-2"].map((Name) => ({ Name }) as Volume);
+    const volumes = ["shop_data", "db-2-files", "db-2"].map((Name) => ({ Name, Driver: "local" }) as Volume);
     const Mounts = [{ Source: "shop_data" }, { Source: "db-{{.Task.Slot}}-files" }, { Target: "/anonymous" }];
     const stopped = { Spec: { TaskTemplate: { ContainerSpec: { Mounts } } } } as Service;
     const prunable = volumeRows(volumes, [], [], [stopped]).filter(isPrunable);

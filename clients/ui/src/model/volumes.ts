@@ -101,5 +101,8 @@ function isOfService(name: string, services: Service[]): boolean {
 
 export function isPrunable({ volume, status, unprotected, users, hasService }: VolumeRow): boolean {
   const isUsed = users.length > 0 || hasService;
-  return !status && !unprotected && !isUsed && volume?.Labels?.["io.drover.lock"] !== "true";
+  // As for the engine's prune: a plugin's storage or a device may have users elsewhere.
+  const isPlain = volume?.Driver === "local" && Object.keys(volume.Options ?? {}).length === 0;
+  const isKept = ["io.drover.lock", "io.drover.system"].some((key) => volume?.Labels?.[key] === "true");
+  return isPlain && !status && !unprotected && !isUsed && !isKept;
 }
