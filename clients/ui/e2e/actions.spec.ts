@@ -1,9 +1,10 @@
 // Each dialog changes the cluster as its command would. The Docker CLI checks the results.
 
+import { execFileSync } from "node:child_process";
 import { readFileSync, writeFileSync } from "node:fs";
 import { mkdir, readFile } from "node:fs/promises";
 import { button, complete, confirming, dialogOf, expect, fromMenu, row, submit, test } from "./fixtures";
-import { docker, drover, nodeName } from "./lab";
+import { docker, drover, nodeName, socketOf, tools } from "./lab";
 
 test.use({ expectsFailedRequests: true });
 
@@ -426,6 +427,30 @@ test("a rule fires, is silenced and is removed", async ({ page }) => {
   await expect(row(page, "any-disk")).toContainText(/Disabled.*2%/);
   await fromMenu(page, "Remove", "Actions for any-disk");
   await complete(page, "Remove");
+});
+
+test("a project restarts in the order of its dependencies, without its one-off containers", async ({
+  page,
+}, testInfo) => {
+  const file = testInfo.outputPath("compose.yaml");
+  const vpn = { image: "busybox", command: ["sh", "-c", "trap 'sleep 2; exit' TERM; sleep 1d & wait"] };
+  const app = { image: "busybox", init: true, command: "sleep 1d", network_mode: "service:vpn" };
+  writeFileSync(file, JSON.stringify({ services: { vpn, app } }));
+  const compose = (...args: string[]) =>
+    execFileSync(`${tools}/cli-plugins/docker-compose`, ["-p", "tunnel", "-f", file, ...args], {
+      env: { ...process.env, DOCKER_HOST: socketOf(1) },
+      stdio: "pipe",
+    });
+  compose("up", "--detach");
+  compose("run", "--no-tty", "--name", "once", "vpn", "true");
+  const started = await inspect("container", "once", ".State.StartedAt");
+
+  await page.goto("stacks/tunnel");
+  await expect(await fromMenu(page, "Restart")).not.toContainText("once");
+  await complete(page, "Restart");
+  expect(await docker("exec", "tunnel-app-1", "ip", "address")).toContain("eth0");
+  expect(await inspect("container", "once", ".State.StartedAt")).toBe(started);
+  compose("down", "--remove-orphans");
 });
 
 test("a Compose project is stopped and removed, and so is a stack", async ({ page }) => {

@@ -107,7 +107,7 @@ export function convertProject(conversion: Conversion): Action {
     label: "Convert",
     title: `Convert ${name} to a stack`,
     description:
-      "The project's containers are removed, and the stack starts on their volumes and directories. The application is down meanwhile, and files outside of volumes are lost. Containers get new names, so use the services' names in DNS. The changes below make the stack use the same data.",
+      "The project's containers are removed, also those of “docker compose run”, and the stack starts on their volumes and directories. The application is down meanwhile, and files outside of volumes are lost. Containers get new names, so use the services' names in DNS. The changes below make the stack use the same data.",
     confirmation: name,
     fields: Object.fromEntries(fields),
     deployment: idle.length > 0 ? deploymentOf : deploymentOf({}),

@@ -2,18 +2,36 @@ import { ApiError, get, path, post, remove } from "../api/client";
 import type { Container, Network, Service, Volume } from "../api/types";
 import { docker } from "../model/commands";
 import { sentence } from "../model/format";
+import { isOneOff, startOrder } from "../model/projectOrder";
 import { isProject, type Stack } from "../model/stacks";
 import { containerName, projectLabel, stackLabel } from "../model/states";
 import { action, forEach, type Action } from "./action";
 import { changeContainers } from "./containers";
 
+async function changeInOrder(
+  verb: "start" | "stop" | "restart",
+  containers: Container[],
+): Promise<undefined> {
+  const groups = startOrder(containers);
+  for (const group of verb === "stop" ? groups.toReversed() : groups)
+    await forEach(group, containerName, ({ Id }) => post(path`/containers/${Id}/${verb}`));
+  return undefined;
+}
+
 export function changeProject(verb: "start" | "stop" | "restart", stack: Stack): Action | undefined {
   if (!isProject(stack)) return undefined;
-  const change = changeContainers(verb, stack.containers);
+  const containers = stack.containers.filter((each) => !isOneOff(each));
+  if (containers.length === 0) return undefined;
+  const change = changeContainers(verb, containers);
   return {
     ...change,
     title: `${change.label} ${stack.name}`,
+    description:
+      verb === "start"
+        ? "The containers start in the order of depends_on, without waiting for its conditions."
+        : undefined,
     command: () => docker("compose -p", stack.name, verb),
+    run: () => changeInOrder(verb, containers),
   };
 }
 
@@ -39,7 +57,7 @@ export async function takeDown(project: string, containers: Container[]): Promis
     (await get<Container[]>("/containers/json", { query: { all: 1 } })).map(({ Id }) => Id),
   );
   const left = containers.filter(({ Id }) => existing.has(Id));
-  await forEach(left, containerName, ({ Id }) => post(path`/containers/${Id}/stop`));
+  await changeInOrder("stop", left);
   await forEach(left, containerName, ({ Id }) => remove(path`/containers/${Id}`));
   const networks = await get<Network[]>("/networks", {
     query: { filters: { label: [`${projectLabel}=${project}`] } },

@@ -3,6 +3,7 @@
 import type { StackFiles } from "../api/drover";
 import type { Container, Texts } from "../api/types";
 import { readValue } from "./composeValues";
+import { isOneOff } from "./projectOrder";
 import { groupBy } from "./stacks";
 import { filesOfService, keysOf } from "./stackSettings";
 
@@ -31,8 +32,8 @@ export function countKey(source: Source, service: string): string[] {
 
 /** The containers of `docker compose run` are not among a service's. */
 export function containersByService(containers: Container[]): Map<string, Container[]> {
-  return groupBy(containers, ({ Labels }) =>
-    Labels["com.docker.compose.oneoff"] === "True" ? undefined : Labels["com.docker.compose.service"],
+  return groupBy(containers, (each) =>
+    isOneOff(each) ? undefined : each.Labels["com.docker.compose.service"],
   );
 }
 
