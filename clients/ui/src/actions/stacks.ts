@@ -137,7 +137,19 @@ export function removeStack(stack: Stack): Action {
           !mounted.foreign.has(Name) &&
           (Labels?.[stackLabel] === name || (Labels?.[projectLabel] === name && mounted.own.has(Name))),
       );
-      return forEach(own, (each) => each.Name, removeWhenUnused);
+      // Another host may have had its own project of this name.
+      const isAmbiguous = ({ Name, Labels }: Volume) =>
+        Labels?.[stackLabel] !== name && own.filter((each) => each.Name === Name).length > 1;
+      await forEach(
+        own.filter((each) => !isAmbiguous(each)),
+        (each) => each.Name,
+        removeWhenUnused,
+      );
+      const kept = own.filter(isAmbiguous).map(({ Name, Node }) => `${Node?.Name}/${Name}`);
+      if (kept.length === 0) return undefined;
+      throw new Error(
+        `The stack is removed, but several nodes have a volume of the same name, so these stay: ${kept.join(", ")}. Remove them under Volumes.`,
+      );
     },
   });
 }
