@@ -14,7 +14,7 @@ std::string GitRemote::text() const {
 
 bool isRefName(std::string_view text) {
   static const RE2 name(R"([^\x00-\x20\x7f~^:?*\[\\-][^\x00-\x20\x7f~^:?*\[\\]*)");
-  return RE2::FullMatch(text, name);
+  return RE2::FullMatch({text.data(), text.size()}, name);
 }
 
 GitRemote readGitRemote(const api::GitLocation& given) {
