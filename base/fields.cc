@@ -273,7 +273,7 @@ class JsonReader {
     };
     field.type->element ? field.type->each(field.value, take) : take({}, field.value);
     std::vector<std::string> choices = choicesOf(field);
-    if (std::ranges::count(choices, given) > 0) return;
+    if (std::ranges::contains(choices, given)) return;
     const std::string last = std::move(choices.back());
     choices.pop_back();
     refuse("must be " + joined(choices) + " or " + last + ", not \"" + excerpt(given) + "\"");

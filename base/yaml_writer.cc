@@ -17,7 +17,7 @@ bool readsAsString(std::string_view text) {
   constexpr std::string_view keywords[] = {"y",   "n",    "yes",   "no",  "on",
                                            "off", "true", "false", "null"};
   return !text.empty() && (std::isalpha(static_cast<unsigned char>(text[0])) || text[0] == '/') &&
-         std::ranges::count(keywords, lowered(text)) == 0;
+         !std::ranges::contains(keywords, lowered(text));
 }
 
 class YamlEmitter {
@@ -61,7 +61,7 @@ class YamlEmitter {
 
   // libyaml does not take bytes that are not UTF-8.
   void writeString(std::string_view text) {
-    const bool isPlain = readsAsString(text) && text.find('\n') == text.npos;
+    const bool isPlain = readsAsString(text) && !text.contains('\n');
     emit(scalar(text, isPlain ? YAML_PLAIN_SCALAR_STYLE : YAML_DOUBLE_QUOTED_SCALAR_STYLE) ||
          scalar(toBase64(text), YAML_DOUBLE_QUOTED_SCALAR_STYLE, "tag:yaml.org,2002:binary"));
   }

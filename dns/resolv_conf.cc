@@ -32,8 +32,7 @@ std::string withEmbeddedServer(const std::string& file) {
 std::string withHostServers(const std::string& file, const std::vector<std::string>& servers) {
   std::string original = withEmbeddedServer(file);
   size_t line = original.find(embeddedServer);
-  if (servers.empty() || line == std::string::npos ||
-      original.find(forwardsFromHost) == std::string::npos)
+  if (servers.empty() || line == std::string::npos || !original.contains(forwardsFromHost))
     return original;
   std::string block(blockBegin);
   for (const std::string& each : servers) block.append("nameserver ").append(each).append("\n");

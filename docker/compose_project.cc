@@ -7,7 +7,7 @@
 namespace docker {
 
 std::optional<std::string> resolvePath(std::string_view directory, std::string_view path) {
-  if (path.starts_with('/') || path.find('\0') != path.npos) return std::nullopt;
+  if (path.starts_with('/') || path.contains('\0')) return std::nullopt;
   std::string resolved(directory);
   while (!path.empty()) {
     const std::string_view segment = path.substr(0, path.find('/'));

@@ -132,7 +132,7 @@ class EnvScanner {
 
   static bool isNameCharacter(char character) {
     return isVariableCharacter(character) || static_cast<unsigned char>(character) >= 0x80 ||
-           std::string_view(".-[]").find(character) != std::string_view::npos;
+           std::string_view(".-[]").contains(character);
   }
 
   static std::string withoutTrailingSpace(std::string_view text) {

@@ -62,7 +62,7 @@ std::pair<std::string_view, std::string_view> solveOption(std::string_view rest)
 
 void addValue(DockerfileScanner::Values& values, std::string value) {
   if (values.size() < mostValues && value.size() <= longestInstruction &&
-      std::ranges::count(values, value) == 0)
+      !std::ranges::contains(values, value))
     values.push_back(std::move(value));
 }
 

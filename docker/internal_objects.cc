@@ -7,7 +7,7 @@
 namespace docker {
 
 bool isInternal(std::string_view json) {
-  if (json.find(internalPrefix) == json.npos) return false;
+  if (!json.contains(internalPrefix)) return false;
   const rapidjson::Document object = base::parseJson(json);
   // An archive can add a reserved tag to any image.
   const std::vector<std::string> tags = base::texts(object, "RepoTags");

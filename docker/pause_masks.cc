@@ -28,14 +28,14 @@ std::string maskedEntry(JsonObject entry, const PauseMask& mask) {
 }  // namespace
 
 bool isMaskedEvent(std::string_view event, const PauseMasks& masks) {
-  if (masks.empty() || event.find("pause\"") == event.npos) return false;
+  if (masks.empty() || !event.contains("pause\"")) return false;
   const EventHead head = readEventHead(event);
   const auto mask = masks.find(head.actor);
   return mask != masks.end() && mask->second.isPaused && head.action.ends_with("pause");
 }
 
 std::string maskedList(std::string list, const PauseMasks& masks) {
-  if (masks.empty() && list.find(internalPrefix) == list.npos) return list;
+  if (masks.empty() && !list.contains(internalPrefix)) return list;
   const std::optional<std::vector<std::string_view>> entries = jsonElements(list);
   if (!entries) return list;
   std::string shown = "[";

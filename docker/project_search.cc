@@ -200,8 +200,7 @@ std::optional<std::string> ProjectSearch::pathIn(const Document& document,
 }
 
 void ProjectSearch::noteVariables(const base::YamlNode& node) {
-  if (node.text.find('$') != node.text.npos)
-    interpolate(node.text, recordingLookup(variables_), maxProjectBytes);
+  if (node.text.contains('$')) interpolate(node.text, recordingLookup(variables_), maxProjectBytes);
   for (const base::YamlNode& each : node.items) noteVariables(each);
 }
 
@@ -275,8 +274,7 @@ void ProjectSearch::scanService(const Document& document, const base::YamlNode& 
   for (const base::YamlNode* list : {&service["environment"], &service["build"]["args"]}) {
     for (const base::YamlNode& each : list->items) {
       if (!each.key.empty() && each.text.empty()) variables_.insert(each.key);
-      if (each.key.empty() && each.text.find('=') == each.text.npos)
-        variables_.insert(expand(document, each));
+      if (each.key.empty() && !each.text.contains('=')) variables_.insert(expand(document, each));
     }
   }
   for (const base::YamlNode& each : service["build"]["secrets"].items)
@@ -309,7 +307,7 @@ void ProjectSearch::scanEnvFile(const Document& document, const base::YamlNode& 
   if (!path) {
     warnings_.insert("the optional env_file " + written.text +
                      " is skipped, because a stack can read only files with relative paths");
-  } else if (written.text.find('$') != written.text.npos) {
+  } else if (written.text.contains('$')) {
     warnings_.insert("the optional env_file " + written.text +
                      " is skipped, because the stack has " + "no file " +
                      expand(document, written));
@@ -321,7 +319,7 @@ void ProjectSearch::addDocument(Document document) {
   if (!visited_.emplace(document.path, document.directory, document.scope).second) return;
   charge(bytesPerVisit);
   if (!requireIfFile(document.path)) return;
-  if (std::ranges::count(documents_, document.path) == 0) documents_.push_back(document.path);
+  if (!std::ranges::contains(documents_, document.path)) documents_.push_back(document.path);
   unscanned_.push_back(std::move(document));
 }
 

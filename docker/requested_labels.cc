@@ -71,7 +71,7 @@ void markRequestedLabels(CreateRequest& request) {
 }
 
 std::string withSpecMark(std::string config) {
-  if (config.find(requestMarkLabel) == std::string::npos) return config;
+  if (!config.contains(requestMarkLabel)) return config;
   const auto given = base::textMap(base::parseJson(config), "Labels");
   const LabelPairs all(given.begin(), given.end());
   std::string mark(requestMarkIn(all));

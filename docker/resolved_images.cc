@@ -13,17 +13,14 @@ void keepEnd(std::string& window) {
 }
 
 bool isReferenceCharacter(unsigned char each) {
-  return std::isalnum(each) ||
-         std::string_view("._-/:@").find(static_cast<char>(each)) != std::string_view::npos;
+  return std::isalnum(each) || std::string_view("._-/:@").contains(static_cast<char>(each));
 }
 
 }  // namespace
 
 void ResolvedImageScanner::readRequest(std::string_view bytes) {
   requestWindow_.append(bytes);
-  const auto has = [this](std::string_view text) {
-    return requestWindow_.find(text) != std::string::npos;
-  };
+  const auto has = [this](std::string_view text) { return requestWindow_.contains(text); };
   // A solve request names its frontend, and has its options as entries of a Protobuf map.
   isBuilding_ = isBuilding_ || has("dockerfile.v0") || has("gateway.v0");
   pulls_ = pulls_ || has("image-resolve-mode\x12\x04pull");

@@ -26,8 +26,8 @@ inline bool overlapsAny(std::string_view path, std::initializer_list<std::string
 inline bool isRootBind(std::string_view path) {
   const bool isReadOnly = path.ends_with(":ro");
   if (isReadOnly) path.remove_suffix(3);
-  const bool isHome = path == "/home" || (path.starts_with("/home/") &&
-                                          (path.rfind('/') == 5 || path.find("/.") != path.npos));
+  const bool isHome = path == "/home" ||
+                      (path.starts_with("/home/") && (path.rfind('/') == 5 || path.contains("/.")));
   return path.ends_with(".sock") || isHome ||
          overlapsAny(path, {"/run", "/var/run", "/proc", "/dev", "/root", "/etc/drover", "/etc/ssh",
                             "/etc/shadow", "/etc/docker", "/var/lib/cloud", "/var/snap",

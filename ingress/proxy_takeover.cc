@@ -39,7 +39,7 @@ bool ProxyTakeover::hasEntry(const std::string& container, Entry::Kind kind) con
   const std::string* service = catalog::findLabel(entry->second.labels, overlay::serviceLabel);
   return std::ranges::any_of(balancer_.entries(), [&](const Entry& each) {
     return each.kind == kind &&
-           (std::ranges::count(entry->second.ports, each.port, &catalog::HostPort::port) > 0 ||
+           (std::ranges::contains(entry->second.ports, each.port, &catalog::HostPort::port) ||
             (service && balancer_.isPortOf(*service, each.port)));
   });
 }

@@ -71,7 +71,7 @@ void checkExternalDns(Reading& reading) {
   const std::vector<Part> names = parts(reading.value);
   if (names.size() > maxDnsNames) throw BadValue{0, "there can be at most 100 names"};
   for (const Part& each : names) {
-    if (!parseDnsName(each.text) || each.text.find('.') == std::string_view::npos)
+    if (!parseDnsName(each.text) || !each.text.contains('.'))
       throw BadValue{each.at, shown(each.text) + " is not a host name such as www.example.com"};
   }
 }

@@ -43,7 +43,7 @@ std::vector<std::vector<Part>> wordsOfEntries(std::string_view value) {
 std::optional<std::string> policySubnetOf(const Part& word) {
   const size_t slash = word.text.find('/');
   const std::string address(word.text.substr(0, slash));
-  const bool isV6 = address.find(':') != std::string::npos;
+  const bool isV6 = address.contains(':');
   std::array<unsigned char, 16> bytes{};
   if (::inet_pton(isV6 ? AF_INET6 : AF_INET, address.c_str(), bytes.data()) != 1)
     return std::nullopt;
@@ -66,7 +66,7 @@ BadValue unknownPeer(const Part& word, bool isDestination) {
   const std::string known =
       std::string("project, project=NAME, service=NAME, container=NAME, label.KEY=VALUE, ") +
       (isDestination ? "a subnet, internet, " : "") + "all or none";
-  if (kind.find('.') != std::string_view::npos && word.text.find('=') == std::string_view::npos)
+  if (kind.contains('.') && !word.text.contains('='))
     return {word.at,
             shown(word.text) + " is no peer, and host names are not supported; use " + known};
   return {word.at, shown(word.text) + " is no peer; use " + known,

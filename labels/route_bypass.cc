@@ -19,7 +19,7 @@ bool mayHaveGuards(const Router& router, const Routes& routes) {
 
 bool namesHosts(const Router& router) {
   return std::ranges::any_of(router.any, [](const Condition& each) {
-    return std::ranges::count(each, Matcher::Kind::host, &Matcher::kind) > 0;
+    return std::ranges::contains(each, Matcher::Kind::host, &Matcher::kind);
   });
 }
 
@@ -29,7 +29,7 @@ bool hasPortsOfItsOwn(const Router& router, const Router& other) {
          std::ranges::all_of(router.entries, [&other](const std::string& each) {
            const std::string port = each.substr(0, each.find('/'));
            return std::isdigit(static_cast<unsigned char>(port[0])) && port != "80" &&
-                  port != "443" && std::ranges::count(other.entries, each) == 0;
+                  port != "443" && !std::ranges::contains(other.entries, each);
          });
 }
 

@@ -103,9 +103,9 @@ void readExcludedPaths(std::string_view value, StorageValues& values) {
   for (const Part& each : listedPaths(value)) {
     std::string pattern = docker::cleanSource(each.text);
     if (pattern.ends_with('/')) pattern.pop_back();
-    if (pattern.find("**") != pattern.npos || pattern.find_first_of("[\\!") != pattern.npos)
+    if (pattern.contains("**") || pattern.find_first_of("[\\!") != pattern.npos)
       throw BadValue{each.at, shown(each.text) + " has a wildcard other than * and ?"};
-    if (!pattern.starts_with('/') && pattern.find('/') != pattern.npos)
+    if (!pattern.starts_with('/') && pattern.contains('/'))
       throw BadValue{each.at, shown(each.text) +
                                   " is neither an absolute path, such as /data/cache, nor a name, "
                                   "such as *.log"};
@@ -126,7 +126,7 @@ void readDump(std::string_view value, StorageValues& values) {
   }
   const std::vector<std::string> presets{"postgres", "mysql", "mariadb", "mongodb"};
   const std::string preset = word == "postgresql" ? "postgres" : word == "mongo" ? "mongodb" : word;
-  if (std::ranges::count(presets, preset) == 0)
+  if (!std::ranges::contains(presets, preset))
     throw BadValue{0,
                    shown(value) +
                        " is not postgres, mysql, mariadb or mongodb; write a command of one word "
@@ -209,7 +209,7 @@ constexpr StorageKey storageKeyTable[] = {
 
 bool excludesEverything(std::string_view pattern) {
   const bool namesHiddenFiles = pattern == ".*" || pattern.ends_with("/.*");
-  const char* wildcards = pattern.find('*') == pattern.npos ? "/." : "/.*?";
+  const char* wildcards = !pattern.contains('*') ? "/." : "/.*?";
   return !namesHiddenFiles && pattern.find_first_not_of(wildcards) == pattern.npos;
 }
 

@@ -40,7 +40,7 @@ void guardTraefikRouter(const std::string& name, const std::map<std::string, Ask
 bool hasRouterLabels(const std::string& name, const Labels& labels) {
   return std::ranges::any_of(labels, [part = ".routers." + lowered(name) + "."](const auto& each) {
     const std::string key = lowered(each.first);
-    return key.starts_with("traefik.") && key.find(part) != key.npos;
+    return key.starts_with("traefik.") && key.contains(part);
   });
 }
 

@@ -28,7 +28,7 @@ CloudMetadata::CloudMetadata(catalog::Context& context, DataPath& dataPath, cons
 bool CloudMetadata::isWanted() const {
   const catalog::Restrictions& restrictions = context_.restrictions;
   return context_.nodes.clustered() && restrictions.hasNonAdmins &&
-         std::ranges::count(restrictions.rules.exceptions, "cloud-metadata") == 0;
+         !std::ranges::contains(restrictions.rules.exceptions, "cloud-metadata");
 }
 
 // While it blocks, every pass writes the table, in case another program has flushed the rules.

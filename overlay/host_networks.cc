@@ -54,7 +54,7 @@ bool HostNetworks::isOnThisNode(std::string_view name) const {
 }
 
 bool HostNetworks::knows(std::string_view id) const {
-  return names_.contains(id) || std::ranges::count(removed_, id) > 0;
+  return names_.contains(id) || std::ranges::contains(removed_, id);
 }
 
 ListedIds HostNetworks::listedIds() const {

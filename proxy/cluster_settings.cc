@@ -62,7 +62,7 @@ void requireEffect(const api::ClusterSettings& all, const api::TextMap& before,
                    const api::TextMap& after, size_t nodes) {
   const api::Texts changed = changedSettings(before, after);
   for (const api::ClusterSetting& each : all.settings) {
-    if (!after.contains(each.name) || std::ranges::count(changed, each.name) == 0) continue;
+    if (!after.contains(each.name) || !std::ranges::contains(changed, each.name)) continue;
     const auto isOther = [&](const auto& own) { return own.second != after.at(each.name); };
     if (each.overrides.size() == nodes && std::ranges::all_of(each.overrides, isOther))
       throw base::ApiError(409, each.name +
@@ -186,7 +186,7 @@ base::Task<> ClusterSettings::checkOnAllNodes(api::TextMap before, api::TextMap 
   };
   refuseIfFailed(ownNameIn(context_), check(call.body));
   // A node with a longer fence_after would still run containers that the others have rescheduled.
-  const bool needsAll = std::ranges::count(changedSettings(before, after), "fence_after") > 0;
+  const bool needsAll = std::ranges::contains(changedSettings(before, after), "fence_after");
   std::vector<cluster::Node> others = otherNodesOf(context_);
   const std::vector<catalog::NodeReply> replies =
       co_await catalog::askAll(context_.engine, std::move(others), std::move(call));
@@ -300,10 +300,10 @@ base::Task<api::ClusterSettings> ClusterSettings::change(const catalog::ApiReque
                            ", so invitations and sign-ins lead to the former port");
   for (const api::ClusterSetting& each : all.settings) {
     if (each.name == "web_listen" && each.value.value_or("").empty() && each.overrides.empty() &&
-        after.contains("web_url") && std::ranges::count(changed, "web_url") > 0)
+        after.contains("web_url") && std::ranges::contains(changed, "web_url"))
       all.warnings.emplace_back("web_url has no effect until you set web_listen");
     for (const auto& [node, value] : each.overrides) {
-      if (std::ranges::count(changed, each.name) == 0 || value == each.value) continue;
+      if (!std::ranges::contains(changed, each.name) || value == each.value) continue;
       std::string& warning = all.warnings.emplace_back("node " + node);
       warning.append(" keeps ").append(each.name).append(" at \"").append(value);
       warning.append("\" from its own file or flags; remove it there, and reload droverd");

@@ -106,7 +106,7 @@ void LiveConfig::checkEntrypoints(const Config& next, bool isForced) const {
        ingress::parseEntries(next.balanceEntries).value_or(std::vector<ingress::Entry>())) {
     const auto hasPort = [&entry](const ingress::Entry& each) { return each.collidesWith(entry); };
     const auto usesIt = [&entry](const ingress::Route& route) {
-      return std::ranges::count(route.entries, entry.name, &ingress::Entry::name) > 0;
+      return std::ranges::contains(route.entries, entry.name, &ingress::Entry::name);
     };
     const bool isUdp = entry.kind == ingress::Entry::Kind::udp;
     const auto& routes = isUdp ? balancer.currentPlan().udpRoutes : balancer.currentPlan().routes;

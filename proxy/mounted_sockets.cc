@@ -31,7 +31,7 @@ bool hasDeletedSocket(uint64_t pid) {
   std::ifstream mounts("/proc/" + std::to_string(pid) + "/mountinfo");
   for (std::string line; std::getline(mounts, line);) {
     for (const std::string view : socketViews) {
-      if (line.find("/" + view + ".sock//deleted") != std::string::npos) return true;
+      if (line.contains("/" + view + ".sock//deleted")) return true;
     }
   }
   return false;
@@ -118,7 +118,7 @@ base::Task<> MountedSockets::resume() {
   }
   const auto entries = docker::jsonElements(list.body).value_or(std::vector<std::string_view>());
   for (std::string_view each : entries) {
-    if (each.find(docker::socketMountMarker) == std::string_view::npos) continue;
+    if (!each.contains(docker::socketMountMarker)) continue;
     std::string id(base::text(base::parseJson(each), "Id"));
     co_await restartIfDisconnected(std::move(id));
   }

@@ -48,7 +48,7 @@ bool isSharedSetting(std::string_view name) {
        "compose_placement", "overcommit_percent", "reschedule", "fence_after", "publish_allow",
        "lb_entrypoints", "balance_nodes", "lb_trusted_proxies", "acme_server", "acme_email",
        "acme_eab_kid", "acme_eab_key_file", "acme_dns_hook", "acme_tls_alpn"});
-  return std::ranges::count(shared, name) > 0;
+  return std::ranges::contains(shared, name);
 }
 
 std::optional<SharedSettings> decodeSharedSettings(std::string_view /*id*/,

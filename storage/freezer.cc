@@ -85,7 +85,7 @@ base::Task<catalog::NodeReply> Freezer::post(std::string container, std::string 
 base::Task<> Freezer::freeze(std::string container) {
   co_await site_.pauses.resumed(container);
   const catalog::NodeReply reply = co_await post(container, "pause");
-  const bool wasPaused = reply.why().find("already paused") != std::string::npos;
+  const bool wasPaused = reply.why().contains("already paused");
   if (!reply.done && !wasPaused) {
     co_await kill(container);
     co_return co_await base::sleepFor(site_.context.loop, checkCutOffEvery);  // for its record

@@ -256,7 +256,7 @@ base::Task<> HomeRequests::runSnapshot(Forwarded<api::NewSnapshot> asked, Job& j
     SnapshotList all;
     std::vector<std::string> warnings;
     if (!kind.name.empty()) co_await listSnapshots(site_, each, Places::nodes, all, warnings);
-    if (std::ranges::count(all, kind.name, &Snapshot::name) > 0)
+    if (std::ranges::contains(all, kind.name, &Snapshot::name))
       throw base::ApiError(
           409, "volume " + each.name + " already has a snapshot that is named " + kind.name);
   }

@@ -58,7 +58,7 @@ class Inventory {
 
  private:
   static void addUser(api::VolumeStatus& row, const User& user) {
-    if (std::ranges::count(row.containers, user.name) == 0) row.containers.push_back(user.name);
+    if (!std::ranges::contains(row.containers, user.name)) row.containers.push_back(user.name);
   }
 
   api::VolumeStatus& unprotectedRow(const cluster::Node& node, const std::string& name,
@@ -97,7 +97,7 @@ class Inventory {
 std::string protectCommand(const std::string& name) {
   const bool isPlain = std::ranges::all_of(name, [](char each) {
     return std::isalnum(static_cast<unsigned char>(each)) ||
-           std::string_view("/:._-").find(each) != std::string_view::npos;
+           std::string_view("/:._-").contains(each);
   });
   return "docker drover volume add " + (isPlain ? name : cli::shellQuoted(name));
 }

@@ -51,7 +51,7 @@ base::Task<> LossWatch::check(std::string id) {
 
 // Notes when a writer lets go of a volume. It may be gone before it has a record.
 void LossWatch::handleEvent(std::string_view json) {
-  if (site_.volumes.all().empty() || json.find("mount\"") == json.npos) return;
+  if (site_.volumes.all().empty() || !json.contains("mount\"")) return;
   const rapidjson::Document event = base::parseJson(json);
   const rapidjson::Value& actor = base::child(event, "Actor");
   const rapidjson::Value& attributes = base::child(actor, "Attributes");

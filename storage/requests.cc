@@ -387,7 +387,7 @@ base::Task<> Requests::forget(std::string name, std::string reference, bool with
 
 base::Task<Requests::Export> Requests::openExport(std::string name, std::string reference,
                                                   std::string path) {
-  if (path.find('\0') != path.npos) throw base::ApiError(400, "invalid path");
+  if (path.contains('\0')) throw base::ApiError(400, "invalid path");
   RestoreSource source =
       co_await findSource(site_, site_.volumes.namedOrRemoved(name), std::move(reference));
   co_return std::bind_front(exportSnapshot, std::ref(site_), std::move(source), std::move(path));
@@ -395,7 +395,7 @@ base::Task<Requests::Export> Requests::openExport(std::string name, std::string 
 
 base::Task<std::string> Requests::checkCreate(std::string name, std::string body) {
   if (docker::isInternalName(name)) requireVolumeName(name);
-  if (body.find("io.drover.") == body.npos) co_return std::string();
+  if (!body.contains("io.drover.")) co_return std::string();
   const api::TextMap asked = base::decodeJson<LabeledVolume>(base::parseJson(body)).labels;
   const labels::Labels given(asked.begin(), asked.end());
   if (const auto problem = labels::misspelledVolumeLabel(given))

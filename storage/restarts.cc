@@ -261,8 +261,8 @@ void Restarts::handleEvent(std::string_view json) {
   }
   // A node without a quorum stops them itself.
   const bool isStop = event.action == "stop" ||
-                      (event.action == "kill" && (json.find(R"("signal":"9")") != json.npos ||
-                                                  json.find(R"("signal":"15")") != json.npos));
+                      (event.action == "kill" &&
+                       (json.contains(R"("signal":"9")") || json.contains(R"("signal":"15")")));
   if (isStop && site_.context.leadership.hasQuorum() && !isHeldByOperation(site_, event.actor) &&
       stopping_.insert(event.actor).second)
     controller_.spawn(confirmStop(event.actor));

@@ -88,7 +88,7 @@ Snapshot RestoredVolumes::chooseBackup(const Volume& old, int64_t notAfterMs) co
     for (const std::string& member : each.with) {
       const auto other = backups_.find(member);
       if (other == backups_.end() ||
-          std::ranges::count(other->second.all, each.id, &Snapshot::id) > 0)
+          std::ranges::contains(other->second.all, each.id, &Snapshot::id))
         continue;
       each.lackedBy = other->second.volume.name;
       if (!other->second.error.empty()) unlisted = each.lackedBy;

@@ -58,7 +58,7 @@ base::Task<> RestoredWorkloads::restoreService(std::string id, std::string value
     if (existing->asked.mode == services::Mode::replicated && existing->asked.replicas == 0 &&
         service->asked.replicas > 0)
       run_.job.warnings.push_back(run_.subject + " is still scaled to 0; to start it, " + scale);
-    if (std::ranges::count(existing->asked.constraints, heldConstraint) > 0)
+    if (std::ranges::contains(existing->asked.constraints, heldConstraint))
       run_.job.warnings.push_back(run_.subject + " still runs on no node; to start it, " + release);
     co_return;
   }

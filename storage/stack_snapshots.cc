@@ -20,7 +20,7 @@ std::string newExclusionsOf(const RestoreSource& source) {
   std::string text;
   for (const std::string& each :
        labels::pathSelectionOf(source.volume.effectiveLabels()).excluded) {
-    if (earlier.find(("\n" + each).append("\n")) == earlier.npos)
+    if (!earlier.contains(("\n" + each).append("\n")))
       text.append(text.empty() ? ", but not " : " or ").append(each);
   }
   return text.empty() ? text : text + " in " + source.volume.name + ", which is excluded now";
@@ -36,14 +36,14 @@ std::vector<User> otherUsersOf(const Site& site, const std::string& stack, const
       continue;
     const auto direct = recordedUsersOn(site, node.id, volume.name);
     for (const auto& [id, entry] : site.context.index.of(node.id)) {
-      const bool isDirect = std::ranges::count(direct, entry) > 0;
+      const bool isDirect = std::ranges::contains(direct, entry);
       if (!isDirect && entry->second.binds.empty()) continue;
       std::optional<User> user = recordedUser(site, *entry);
       if (!user || projectOf(user->labels) == stack) continue;
       refuseTaskAbove(*user, {volume});
       if (isDirect) refuseUnboundTask(site, *entry, volume);
       user->node = node;
-      if (std::ranges::count(user->mounted, volume.name) > 0) users.push_back(std::move(*user));
+      if (std::ranges::contains(user->mounted, volume.name)) users.push_back(std::move(*user));
     }
   }
   return users;
@@ -212,7 +212,7 @@ std::vector<std::string> StackSnapshots::restoreWarnings(
   Data data = dataOf(stack, {});
   for (const auto& [name, home] : data.homes) {
     const Volume* volume = site_.volumes.named(name);
-    if (!volume || std::ranges::count(snapshot.volumes, volume->id) == 0) data.leftOut.insert(name);
+    if (!volume || !std::ranges::contains(snapshot.volumes, volume->id)) data.leftOut.insert(name);
   }
   std::vector<std::string> sentences;
   for (const std::string& id : snapshot.volumes) {

@@ -26,7 +26,7 @@ std::optional<Prefix> parsePrefix(std::string_view text) {
   const size_t slash = text.find('/');
   const std::string address(text.substr(0, slash));
   Prefix prefix;
-  prefix.size = address.find(':') == address.npos ? 32 : 128;
+  prefix.size = !address.contains(':') ? 32 : 128;
   const std::optional<uint64_t> length =
       slash == text.npos ? prefix.size : base::parseCount(text.substr(slash + 1));
   if (labels::hasControls(text) || !length || *length > prefix.size ||
@@ -39,9 +39,8 @@ std::optional<Prefix> parsePrefix(std::string_view text) {
 bool isCleanPath(std::string_view path) {
   if (path == "/") return true;
   const std::string closed = std::string(path) + "/";
-  return path.starts_with('/') && path.find(':') == path.npos && !labels::hasControls(path) &&
-         closed.find("//") == closed.npos && closed.find("/./") == closed.npos &&
-         closed.find("/../") == closed.npos;
+  return path.starts_with('/') && !path.contains(':') && !labels::hasControls(path) &&
+         !closed.contains("//") && !closed.contains("/./") && !closed.contains("/../");
 }
 
 bool isBindException(std::string_view value) {
@@ -49,7 +48,7 @@ bool isBindException(std::string_view value) {
 }
 
 bool isSubnetException(std::string_view value) {
-  return value.find('/') != value.npos && parsePrefix(value);
+  return value.contains('/') && parsePrefix(value);
 }
 
 // A plugin's name can be an image reference.

@@ -152,7 +152,7 @@ void checkDevice(Check& check, const Value& device) {
 
 void checkDeviceRequest(Check& check, const Value& request) {
   const std::string_view driver = base::text(request, "Driver");
-  const auto isGpu = [](const std::string& id) { return id.find("/gpu=") != id.npos; };
+  const auto isGpu = [](const std::string& id) { return id.contains("/gpu="); };
   const bool isForGpus = driver == "cdi"
                              ? std::ranges::all_of(base::texts(request, "DeviceIDs"), isGpu)
                              : driver.empty() || isAmong(driver, "nvidia amd");

@@ -104,7 +104,7 @@ Verdict judgeCreateRequest(std::string_view body, const Rules& rules,
               {"NetworkingConfig", object({{"EndpointsConfig", dropped(judgeAttachments)}})}}));
   Check check(rules, &engine);
   check.read(body, stored);
-  if (body.find(linkEnvLabel) != body.npos) {
+  if (body.contains(linkEnvLabel)) {
     const rapidjson::Document json = base::parseJson(body);
     judgeEndpointLinks(check, json,
                        base::child(base::child(json, "NetworkingConfig"), "EndpointsConfig"));

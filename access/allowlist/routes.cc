@@ -27,7 +27,7 @@ void checkRouteLabel(Check& check, std::string_view lowerKey, std::string_view v
   const bool isOwn = lowerKey.starts_with("io.drover.lb.");
   const bool isOfRancher = lowerKey == "io.rancher.lb_service.ports";
   if (!isOwn && !isOfRancher && !lowerKey.starts_with("traefik.")) return;
-  const auto has = [&](std::string_view part) { return lowerKey.find(part) != lowerKey.npos; };
+  const auto has = [&](std::string_view part) { return lowerKey.contains(part); };
   if (lowerKey.ends_with(isOwn ? ".url" : ".server.url"))
     check.need("external", "route requests to servers outside the cluster");
   if (lowerKey.ends_with(".forwardauth.address") || lowerKey.ends_with(".auth.forward.address"))

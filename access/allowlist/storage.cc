@@ -119,7 +119,7 @@ void checkHostPath(Check& check, std::string_view path, bool isReadOnly) {
   const std::string given(path);
   if (check.isStored() && isReadOnly && isTaskFile(path)) return;
   // Otherwise the path /srv:ro would match the exception for /srv.
-  if (path.find(':') != path.npos) return check.refuse("mount " + given);
+  if (path.contains(':')) return check.refuse("mount " + given);
   const bool isOnlyReadable = hasException(check.rules(), "bind=" + given + ":ro");
   check.need("bind=" + given + (isReadOnly ? ":ro" : ""),
              "mount " + given + (isOnlyReadable ? " for writing" : ""));

@@ -36,8 +36,7 @@ std::optional<SyslogServer> SyslogServer::parse(std::string_view text) {
 
 std::string SyslogServer::text() const {
   if (host.empty()) return path.empty() ? "" : "unix://" + path;
-  return "tls://" + (host.find(':') == host.npos ? host : "[" + host + "]") + ":" +
-         std::to_string(port);
+  return "tls://" + (!host.contains(':') ? host : "[" + host + "]") + ":" + std::to_string(port);
 }
 
 }  // namespace audit

@@ -24,7 +24,7 @@ void applyRules(const api::EnvironmentRules& rules, Environment& environment) {
   for (const std::string& each : rules.allow) {
     if (std::string why = allowlist::whyNoException(each); !why.empty())
       throw base::ApiError(400, why);
-    if (std::ranges::count(exceptions, each) == 0) exceptions.push_back(each);
+    if (!std::ranges::contains(exceptions, each)) exceptions.push_back(each);
   }
   if (exceptions.size() > maxExceptions)
     throw base::ApiError(

@@ -37,7 +37,7 @@ cluster::Secret sealingKey(const cluster::ClusterConfig& config) {
 }
 
 std::string urlHost(const std::string& address) {
-  return address.find(':') == std::string::npos ? address : "[" + address + "]";
+  return !address.contains(':') ? address : "[" + address + "]";
 }
 
 // The certificates in tls_cert. A Docker context trusts only its own ca.pem, so it needs them. The

@@ -64,7 +64,7 @@ std::string authorizationUrl(const AuthorizationRequest& request, const OAuthFlo
   query.add("code_challenge", codeChallengeOf(flow.codeVerifier));
   query.add("code_challenge_method", "S256");
   if (!flow.nonce.empty()) query.add("nonce", flow.nonce);
-  const bool hasQuery = request.endpoint.find('?') != request.endpoint.npos;
+  const bool hasQuery = request.endpoint.contains('?');
   return std::string(request.endpoint) + (hasQuery ? "&" : "?") + query.text();
 }
 

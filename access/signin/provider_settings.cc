@@ -70,7 +70,7 @@ void checkKeys(std::string_view type, const ProviderSettings& settings) {
   }
   if (known.empty()) refuseKey("type", "must be oidc, github or ldap");
   const auto unknown = std::ranges::find_if(
-      settings, [&](const auto& each) { return std::ranges::count(known, each.first) == 0; });
+      settings, [&](const auto& each) { return !std::ranges::contains(known, each.first); });
   if (unknown != settings.end()) {
     // A line that lacks the space after its colon can turn a secret into a part of the key.
     const std::string key = unknown->first.substr(0, unknown->first.find_first_of(":= "));
@@ -87,9 +87,9 @@ void checkValue(const std::string& key, const std::string& value) {
   if (value.size() > limit) refuseKey(key, "longer than " + std::to_string(limit) + " bytes");
   if (!base::isText(value)) refuseKey(key, "must be text in UTF-8");
   if (key != "ca" && value.find_first_of("\r\n") != value.npos) refuseKey(key, "must be one line");
-  if (key == "ca" && value.find("-----BEGIN CERTIFICATE-----\n") == value.npos)
+  if (key == "ca" && !value.contains("-----BEGIN CERTIFICATE-----\n"))
     refuseKey(key, "must be certificates in PEM, not a path; write \"ca: |\" and indent them");
-  if (key == "ca" && value.find("PRIVATE KEY") != value.npos)
+  if (key == "ca" && value.contains("PRIVATE KEY"))
     refuseKey(key, "must not contain a private key");
 }
 
@@ -147,7 +147,7 @@ void completeLdap(ProviderSettings& settings) {
                                       : "(uid={user})");
   std::string& filter = settings["user_filter"];
   if (!filter.starts_with('(')) filter = "(" + filter + ")";
-  if (filter.find("{user}") == filter.npos)
+  if (!filter.contains("{user}"))
     refuseKey("user_filter", "must contain {user}, as in (uid={user})");
   if (std::ranges::count(filter, '(') != std::ranges::count(filter, ')'))
     refuseKey("user_filter", "its parentheses do not match");
@@ -208,7 +208,7 @@ ProviderSettings completeSettings(std::string_view type, ProviderSettings settin
   }
   std::erase_if(settings, [](const auto& each) {
     return each.second.empty() &&
-           std::ranges::count(providerKeys, each.first, &ProviderKey::name) > 0;
+           std::ranges::contains(providerKeys, each.first, &ProviderKey::name);
   });
   if (earlier.contains("client_secret")) settings.insert(*earlier.find("client_secret"));
   if (earlier.contains("bind_password") && settings.contains("bind_dn"))

@@ -25,7 +25,7 @@ base::Task<> writeIdentity(auth::Site& site, const auth::Provider& provider,
     const auto change = [&](std::optional<auth::User>& user) {
       if (!user) return false;
       if (user->name != plan.name && user->formerNames.size() < maxFormerNames &&
-          std::ranges::count(user->formerNames, user->name) == 0)
+          !std::ranges::contains(user->formerNames, user->name))
         user->formerNames.push_back(user->name);
       user->name = plan.name;
       user->groups = identity.groups;

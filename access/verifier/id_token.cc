@@ -74,7 +74,7 @@ std::string_view userNameIn(const rapidjson::Value& claims) {
 }  // namespace
 
 rapidjson::Document verifiedClaims(std::string_view token, const rapidjson::Value& keySet) {
-  if (token.find('=') != token.npos) throw Refusal("the ID token is not in base64url");
+  if (token.contains('=')) throw Refusal("the ID token is not in base64url");
   const std::string text(token);
   const std::unique_ptr<cjose_jws_t, void (*)(cjose_jws_t*)> jws(
       ::cjose_jws_import(text.c_str(), text.size(), nullptr), ::cjose_jws_release);
@@ -97,7 +97,7 @@ void checkClaims(const rapidjson::Value& claims, const ExpectedClaims& expected)
     throw Refusal("the ID token is from another issuer");
   const std::vector<std::string> audience = valuesOf(base::child(claims, "aud"));
   const bool needsParty = audience.size() > 1 || base::member(claims, "azp");
-  if (std::ranges::count(audience, expected.clientId) == 0 ||
+  if (!std::ranges::contains(audience, expected.clientId) ||
       (needsParty && base::text(claims, "azp") != expected.clientId))
     throw Refusal("the ID token is for another audience");
   if (expected.nonce.empty() || base::text(claims, "nonce") != expected.nonce)

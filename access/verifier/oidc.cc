@@ -38,7 +38,7 @@ rapidjson::Document redeemCode(Https& https, const rapidjson::Value& discovery,
                              {"code_verifier", grant.codeVerifier}});
   std::vector<std::string> headers;
   const auto methods = base::texts(discovery, "token_endpoint_auth_methods_supported");
-  if (methods.empty() || std::ranges::count(methods, "client_secret_basic") > 0) {
+  if (methods.empty() || std::ranges::contains(methods, "client_secret_basic")) {
     // RFC 6749, section 2.3.1, encodes both parts.
     const std::string pair = base::encodeQueryValue(id) + ":" + base::encodeQueryValue(secret);
     headers.push_back("Authorization: Basic " + base::toBase64(pair));

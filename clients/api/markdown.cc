@@ -63,7 +63,7 @@ std::string typeTable(const Json& schema) {
   const std::vector<std::string> required = base::texts(schema, "required");
   std::string text = "| Member | Type | Description |\n|---|---|---|\n";
   for (const auto& [name, member] : schema["properties"].GetObject()) {
-    const bool isRequired = std::ranges::count(required, base::asText(name)) > 0;
+    const bool isRequired = std::ranges::contains(required, base::asText(name));
     text += row({code(base::asText(name)) + (isRequired ? "" : "?"), typeText(member),
                  std::string(base::text(member, "description"))});
   }

@@ -30,7 +30,7 @@ void checkOperands(const Command& command, size_t count) {
     if (word == "--") continue;
     if (!word.starts_with('[') && ++least > count)
       throw UsageError("the argument " + word.substr(0, word.find("...")) + " is missing");
-    most = word.find("...") == word.npos ? most + 1 : SIZE_MAX;
+    most = !word.contains("...") ? most + 1 : SIZE_MAX;
   }
   if (count > most) throw UsageError("there are too many arguments");
 }
@@ -51,7 +51,7 @@ std::string commandList(const std::string& group) {
     Rows rows;
     std::erase_if(left, [&](const auto& child) {
       const bool isListed =
-          section.commands.empty() || std::ranges::count(section.commands, child.first) > 0;
+          section.commands.empty() || std::ranges::contains(section.commands, child.first);
       if (isListed) rows.push_back({"  " + child.first, child.second});
       return isListed;
     });

@@ -27,9 +27,8 @@ int cleanUpImages(Context& context) {
              {"RESULT", &api::CleanedImage::result},
              {"REASON", &api::CleanedImage::reason}});
   for (const std::string& each : report.errors) context.err << printable(each) << "\n";
-  const bool hasFailed =
-      !report.errors.empty() ||
-      std::ranges::count(report.images, "failed", &api::CleanedImage::result) > 0;
+  const bool hasFailed = !report.errors.empty() ||
+                         std::ranges::contains(report.images, "failed", &api::CleanedImage::result);
   return hasFailed ? exitFailure : exitSuccess;
 }
 

@@ -35,7 +35,7 @@ void Client::setHeader(const std::string& name, const std::string& value) {
   constexpr std::string_view token = "abcdefghijklmnopqrstuvwxyz0123456789!#$%&'*+-.^_`|~";
   if (key.empty() || key.find_first_not_of(token) != key.npos || printable(value) != value)
     throw std::runtime_error("the header \"" + printable(name) + "\" has an invalid name or value");
-  if (std::ranges::count(ownHeaders, key) == 0) headerLines_[key] = name + ": " + value + "\r\n";
+  if (!std::ranges::contains(ownHeaders, key)) headerLines_[key] = name + ": " + value + "\r\n";
 }
 
 Response Client::send(const Request& request, const Sink& sink) {

@@ -19,7 +19,7 @@ constexpr const char *completesFiles = ":0\n", *completesNoFiles = ":4\n";
 Words namesFor(std::string_view placeholder, Client& client) {
   Words names;
   auto add = [&](const char* kind, const char* route, auto nameOf) {
-    if (placeholder.find(kind) == placeholder.npos) return;
+    if (!placeholder.contains(kind)) return;
     const rapidjson::Document list = client.get(route);
     for (const rapidjson::Value& each : base::elements(list)) names.emplace_back(nameOf(each));
   };
@@ -79,7 +79,7 @@ std::string complete(const Words& words, Client& client) {
       resolved.rest.empty() ? nullptr : optionNamed(command, resolved.rest.back());
   const std::string_view placeholder =
       before && !before->value.empty() ? before->value : command.operands;
-  if (placeholder.find("FILE") != placeholder.npos || placeholder == "DIR") return completesFiles;
+  if (placeholder.contains("FILE") || placeholder == "DIR") return completesFiles;
   if (placeholder == "FORMAT") {
     for (const char* each : {"json", "table"}) offer(each);
   } else if (placeholder == "ROLE") {

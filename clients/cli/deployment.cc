@@ -182,8 +182,8 @@ void printChanges(Context& context, std::span<const api::Change> changes) {
 
 int requestPlan(Context& context, const std::string& target, api::Deploy source,
                 const BuildImages& build) {
-  const std::string path = target + (target.find('?') == target.npos ? "?" : "&") +
-                           (context.has("force") ? "force=1&" : "");
+  const std::string path =
+      target + (!target.contains('?') ? "?" : "&") + (context.has("force") ? "force=1&" : "");
   source.message = context.value("message");
   source.onFailure = context.value("on-failure");
   if (context.has("snapshot") && context.has("no-snapshot"))

@@ -22,7 +22,7 @@ std::string takeCsvField(std::string_view& text) {
   if (!text.starts_with('"')) {
     field = text.substr(0, text.find(','));
     text.remove_prefix(field.size());
-    if (field.find('"') != field.npos) rejectCustomHeaders();
+    if (field.contains('"')) rejectCustomHeaders();
     return field;
   }
   for (;; field += '"') {

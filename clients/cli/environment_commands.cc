@@ -17,7 +17,7 @@ api::Limits limitsOption(const Context& context) {
   api::Limits limits;
   for (const std::string& each : context.values("limit")) {
     const auto [key, text] = splitPair(each);
-    if (std::ranges::count(environmentLimits, key) == 0)
+    if (!std::ranges::contains(environmentLimits, key))
       throw UsageError("--limit takes one of these keys: " + joined(environmentLimits));
     const std::optional<int64_t> number =
         key == "data" ? base::parseByteSize(text) : parseInteger(text);

@@ -39,7 +39,7 @@ std::vector<std::string> fieldPath(std::string_view action) {
       path.back() += each;
     }
   }
-  if (!isValid || std::ranges::count(path, "") > 0)
+  if (!isValid || std::ranges::contains(path, ""))
     throw UsageError("--format supports only {{.Field}} and {{json .Field}}; use --format json");
   return path;
 }
@@ -84,7 +84,7 @@ std::vector<std::string> FormatTemplate::render(Show show) const {
 
 std::string FormatTemplate::unknownField(const std::vector<std::string>& known) const {
   for (const Piece& piece : pieces_) {
-    if (!piece.path.empty() && std::ranges::count(known, piece.path.front()) == 0)
+    if (!piece.path.empty() && !std::ranges::contains(known, piece.path.front()))
       return piece.path.front();
   }
   return {};

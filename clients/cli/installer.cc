@@ -31,8 +31,7 @@ std::string shellCommand(const Words& words) {
 bool isSshDestination(std::string_view text) {
   if (text.starts_with("ssh://")) text.remove_prefix(6);
   auto isPlain = [](char each) {
-    return std::isalnum(static_cast<uint8_t>(each)) ||
-           std::string_view("._-@:[]").find(each) != std::string_view::npos;
+    return std::isalnum(static_cast<uint8_t>(each)) || std::string_view("._-@:[]").contains(each);
   };
   const std::string_view host = text.substr(text.rfind('@') + 1);
   return !host.empty() && !text.starts_with('-') && !host.starts_with('-') &&

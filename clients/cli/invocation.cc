@@ -35,7 +35,7 @@ Invocation parseInvocation(const Words& words) {
   if (baseName(words.front()) == "docker-drover") {
     auto name = next;
     while (name != words.end() && name->starts_with('-')) {
-      const bool takesValue = std::ranges::count(dockerFlagsWithValue, *name) > 0;
+      const bool takesValue = std::ranges::contains(dockerFlagsWithValue, *name);
       name += takesValue && name + 1 != words.end() ? 2 : 1;
     }
     // For `docker help drover COMMAND`, the Docker CLI passes the words in that order.

@@ -60,7 +60,7 @@ SignInRequest signInRequest(Context& context, const KeyRequest& key) {
 void printNextStep(Context& context, const Words& names) {
   const DockerContexts all = listDockerContexts(context.client.endpoint());
   const auto current = std::ranges::find_if(all, &DockerContext::isCurrent);
-  if (current != all.end() && std::ranges::count(names, current->name) > 0) return;
+  if (current != all.end() && std::ranges::contains(names, current->name)) return;
   const char* host = std::getenv("DOCKER_HOST");
   context.err << "To use " << (names.size() == 1 ? "it" : "one") << ", "
               << (host && *host ? "unset DOCKER_HOST and " : "") << "run: docker context use "

@@ -84,7 +84,7 @@ std::string storeLoginContext(const Endpoint& endpoint, const ContextLogin& logi
                               const ClientCertificate& certificate) {
   const DockerContexts all = listDockerContexts(endpoint);
   std::string name = contextNameFor(all, login);
-  const bool exists = std::ranges::count(all, name, &DockerContext::name) > 0;
+  const bool exists = std::ranges::contains(all, name, &DockerContext::name);
   const InheritedFile authority(certificate.authority), own(certificate.certificate),
       key(certificate.key);
   std::string target = "host=" + certificate.host + ",cert=" + own.path() + ",key=" + key.path();

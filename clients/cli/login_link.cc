@@ -19,7 +19,7 @@ bool consistsOf(std::string_view text, std::string_view characters) {
 }  // namespace
 
 std::string ServerAddress::authority() const {
-  const std::string name = host.find(':') == host.npos ? host : "[" + host + "]";
+  const std::string name = !host.contains(':') ? host : "[" + host + "]";
   return port == ServerAddress().port ? name : name + ":" + std::to_string(port);
 }
 
@@ -28,9 +28,8 @@ std::optional<ServerAddress> parseServerAddress(std::string_view text) {
   const size_t end = text.find(isIpv6 ? ']' : ':');
   if (isIpv6 && end == text.npos) return std::nullopt;
   ServerAddress address{base::lowered(std::string(text.substr(isIpv6, end - isIpv6)))};
-  if (isIpv6
-          ? !consistsOf(address.host, "0123456789abcdef:.") || address.host.find(':') == text.npos
-          : !isPlainName(address.host))
+  if (isIpv6 ? !consistsOf(address.host, "0123456789abcdef:.") || !address.host.contains(':')
+             : !isPlainName(address.host))
     return std::nullopt;
   const std::string_view rest = end == text.npos ? "" : text.substr(end + isIpv6);
   if (rest.empty()) return address;
@@ -46,7 +45,7 @@ LoginLink parseLoginLink(std::string_view text) {
   if (text.size() > maxLoginLink) throw UsageError("the URL is longer than 4,096 characters");
   if (text.starts_with(scheme)) {
     text.remove_prefix(scheme.size());
-  } else if (text.find("://") != text.npos) {
+  } else if (text.contains("://")) {
     throw UsageError("the URL must start with https://; use the address of web_listen");
   }
   const std::optional<ServerAddress> server =

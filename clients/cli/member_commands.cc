@@ -63,7 +63,7 @@ int removeMembers(Context& context) {
   const std::string environment = context.has("admin") ? "" : chosenEnvironment(context);
   const auto all = context.client.get<std::vector<api::Member>>(accessPath("members"));
   return revokeEach(context, [&](const std::string& name) {
-    const bool isSubject = name.find(':') != name.npos;
+    const bool isSubject = name.contains(':');
     const std::optional<std::string> id =
         isSubject ? bindingOf(all, name, environment) : idStartingWith(all, name);
     if (!id)

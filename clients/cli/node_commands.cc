@@ -88,7 +88,7 @@ void checkNames(Context& context, std::list<SshHost>& hosts) {
     const auto taken = std::ranges::find(nodes, name, &NodeEntry::name);
     const Words readId{"sh", "-c", "docker -H unix://$0 info --format {{.Swarm.NodeID}} || true",
                        droverSocket};
-    if (std::ranges::count(names, name) > 0 ||
+    if (std::ranges::contains(names, name) ||
         (taken != nodes.end() && host.runAsRoot(readId).find(taken->id) == std::string::npos))
       throw std::runtime_error("cannot add " + host.destination() + ": another node is named " +
                                printable(name) +

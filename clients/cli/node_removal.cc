@@ -25,8 +25,7 @@ DrainProgress drainProgress(const Json& node) {
   if (const Json* drain = base::member(base::child(node, "Drover"), "Drain"))
     return {base::number(*drain, "Moving") > 0, base::number(*drain, "Staying") > 0, message};
   // Earlier releases have only the message, and their wording cannot change.
-  return {message.find("to be moved") != message.npos,
-          message.find("containers stay") != message.npos, message};
+  return {message.contains("to be moved"), message.contains("containers stay"), message};
 }
 
 DrainProgress drain(Context& context, const NodeEntry& node) {

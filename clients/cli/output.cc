@@ -88,8 +88,7 @@ void printRows(Context& context, const std::vector<Heading>& headings, std::vect
   Rows table(1);
   for (const Heading& each : headings) table.front().push_back(each.header);
   std::optional<FormatTemplate> format;
-  if (context.value("format").find("{{") != std::string::npos)
-    format.emplace(context.value("format"));
+  if (context.value("format").contains("{{")) format.emplace(context.value("format"));
   if (format) {
     table.front() = format->headers();
     if (const std::string field = format->unknownField(fields); !field.empty() && !fields.empty())
@@ -99,9 +98,8 @@ void printRows(Context& context, const std::vector<Heading>& headings, std::vect
     Words& row = item.cells;
     for (std::string& cell : row) cell = printable(cell);
     const bool passes = std::ranges::all_of(filters, [&](const auto& filter) {
-      return std::ranges::any_of(filter.second, [&](const std::string& text) {
-        return row[filter.first].find(text) != text.npos;
-      });
+      return std::ranges::any_of(
+          filter.second, [&](const std::string& text) { return row[filter.first].contains(text); });
     });
     if (!passes) continue;
     if (context.has("quiet")) {

@@ -20,7 +20,7 @@ int api(Context& context) {
   if (request.method.empty() ||
       !std::ranges::all_of(request.method, [](char each) { return each >= 'A' && each <= 'Z'; }))
     throw UsageError("--request must be an HTTP method, such as POST");
-  if (printable(request.target) != request.target || request.target.find(' ') != std::string::npos)
+  if (printable(request.target) != request.target || request.target.contains(' '))
     throw UsageError("the path must not contain spaces or control characters; percent-encode them");
   if (!request.target.starts_with('/')) request.target.insert(0, "/");
   if (request.body.starts_with('@'))

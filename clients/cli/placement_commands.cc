@@ -25,7 +25,7 @@ void captureCreate(Connection& docker, const Endpoint& endpoint, std::optional<R
       for (const char* name : {"Api-Version", "Ostype", "Content-Type"})
         head.append(name).append(": ").append(response.head.find(name).value_or("")).append("\r\n");
       body = std::move(response.body);
-    } else if (request.target.find("/containers/create") != std::string::npos) {
+    } else if (request.target.contains("/containers/create")) {
       captured = std::move(request);
       head = "HTTP/1.1 400 Bad Request\r\n";
     }

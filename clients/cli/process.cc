@@ -31,7 +31,7 @@ Process::Process(const Words& words, Streams streams, const Words& unset) {
     const std::string_view name =
         std::string_view(*each).substr(0, std::string_view(*each).find('='));
     // A nested Docker CLI must not take the variables of this plugin's own invocation.
-    if (!name.starts_with("DOCKER_CLI_PLUGIN_") && std::ranges::count(unset, name) == 0)
+    if (!name.starts_with("DOCKER_CLI_PLUGIN_") && !std::ranges::contains(unset, name))
       environment.push_back(*each);
   }
   arguments.push_back(nullptr);

@@ -34,10 +34,10 @@ std::string answerHint(const api::Question& question) {
 bool looksLikeAnswer(const api::Question& question, const std::string& answer) {
   const std::string type = question.type;
   if (type == "boolean")
-    return std::ranges::count(Words{"y", "n", "yes", "no", "true", "false"},
-                              base::lowered(answer)) > 0;
+    return std::ranges::contains(Words{"y", "n", "yes", "no", "true", "false"},
+                                 base::lowered(answer));
   if (type == "enum")
-    return std::ranges::count(question.options, base::lowered(answer), base::lowered) > 0;
+    return std::ranges::contains(question.options, base::lowered(answer), base::lowered);
   if (type == "hostname") return answer.find_first_of(" ,:/") == answer.npos;
   if (type != "int") return true;
   const std::optional<int64_t> number = parseInteger(answer);

@@ -37,7 +37,7 @@ std::vector<ReportLine> linesOf(std::span<const api::Finding> findings) {
       same = lines.insert(last == lines.rend() ? lines.end() : last.base(), line);
     }
     const std::string node = printable(each.node);
-    if (!node.empty() && std::ranges::count(same->nodes, node) == 0) same->nodes.push_back(node);
+    if (!node.empty() && !std::ranges::contains(same->nodes, node)) same->nodes.push_back(node);
   }
   return lines;
 }

@@ -119,7 +119,7 @@ void SshHost::uploadFromRelease(const std::string& release) {
   Words command{"sh", directory_ + "/install.sh", "--print-file"};
   command.insert(command.end(), packageArguments_.begin(), packageArguments_.end());
   const std::string output = runAsRoot(command), name = output.substr(output.rfind('\n') + 1);
-  if (!name.starts_with("drover") || name.find('/') != name.npos)
+  if (!name.starts_with("drover") || name.contains('/'))
     throw std::runtime_error(destination_ + " did not name a file of the release");
   storeFile(name, release + "/" + name);
 }

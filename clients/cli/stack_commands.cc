@@ -327,7 +327,7 @@ void removeStackVolumes(Context& context, const std::string& stack, const Mounte
       context.err << "Removed volume " << printable(name) << ".\n";
     } catch (const ApiError& error) {
       // A volume of each node is listed several times.
-      if (error.status == 404 || std::ranges::count(failed, name) > 0) continue;
+      if (error.status == 404 || std::ranges::contains(failed, name)) continue;
       context.err << printable(error.what()) << "\n";
       failed.push_back(name);
     }

@@ -34,7 +34,7 @@ SnapshotReference parseSnapshotReference(const std::string& text) {
 // The API takes a directory or a dump by its ID, because its name has slashes.
 std::string pathSegment(Context& context, const std::string& volume) {
   if (volume.empty()) throw UsageError("the volume's name is empty");
-  if (volume.find('/') == volume.npos) return escaped(volume);
+  if (!volume.contains('/')) return escaped(volume);
   const std::string name = volume.substr(0, volume.find_last_not_of('/') + 1);
   for (const char* list : {"/drover/volumes", "/drover/volumes?removed=1"}) {
     const auto all = context.client.get<std::vector<api::VolumeStatus>>(list);

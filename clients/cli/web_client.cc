@@ -57,7 +57,7 @@ class WebConnection {
       throw std::runtime_error("cannot set up TLS");
     SSL_set_min_proto_version(session_.get(), TLS1_2_VERSION);
     SSL_set_options(session_.get(), SSL_OP_NO_RENEGOTIATION | SSL_OP_IGNORE_UNEXPECTED_EOF);
-    const bool isAddress = server.host.find(':') != std::string::npos ||
+    const bool isAddress = server.host.contains(':') ||
                            server.host.find_first_not_of("0123456789.") == std::string::npos;
     if (!isAddress) SSL_set_tlsext_host_name(session_.get(), server.host.c_str());
     if (const int result = SSL_connect(session_.get()); result != 1) fail(result);

@@ -8,7 +8,7 @@ namespace cluster {
 namespace {
 
 bool isIpv4(const Endpoint& address) {
-  return address.host().find(':') == std::string::npos;
+  return !address.host().contains(':');
 }
 
 // In the 128 bits that both families have here.

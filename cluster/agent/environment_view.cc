@@ -47,8 +47,7 @@ void EnvironmentView::recordChanged(const NodeId& owner, const std::string& key,
   Scope& scope = *scope_;
   const bool mayDivide =
       !scope.isDivided &&
-      (key == environmentRecord ||
-       (key == nodeKey && record.value.find(environmentLabel) != std::string::npos));
+      (key == environmentRecord || (key == nodeKey && record.value.contains(environmentLabel)));
   if (mayDivide) scope.update();
   scope.catchUp();
   scope.whole.recordChanged(owner, key, record);

@@ -12,7 +12,7 @@ std::map<std::string, std::string> environmentNames(const ObjectService& objects
   objects.eachObject(environmentObjects, [&](const std::string& key, const ObjectVersion& stored) {
     std::string id = key.substr(environmentObjects.size());
     std::string name(base::text(base::parseJson(stored.value), "Name"));
-    const bool isId = !id.empty() && id.size() <= maxEnvironmentId && id.find('/') == id.npos;
+    const bool isId = !id.empty() && id.size() <= maxEnvironmentId && !id.contains('/');
     if (isId && !name.empty() && name != first && name != betweenEnvironments)
       names.emplace(std::move(id), std::move(name));
   });

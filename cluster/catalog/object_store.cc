@@ -33,8 +33,8 @@ std::string namesOf(const cluster::Nodes& nodes, const std::vector<cluster::Node
   std::string names;
   size_t others = 0;
   for (const cluster::Node& node : nodes.wholeCluster().nodes()) {
-    if (node.up && std::ranges::count(ids, node.id) == 0) continue;
-    if (std::ranges::count(own, node.id, &cluster::Node::id) == 0) {
+    if (node.up && !std::ranges::contains(ids, node.id)) continue;
+    if (!std::ranges::contains(own, node.id, &cluster::Node::id)) {
       others++;
     } else {
       names.append(names.empty() ? "" : ", ").append(node.name);

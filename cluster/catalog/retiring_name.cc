@@ -42,7 +42,7 @@ std::set<std::string> heldSuccessors(const std::vector<docker::ContainerTable::P
                                      const std::multiset<std::string>& stopping) {
   std::set<std::string> held;
   const auto mentions = [](const docker::ContainerTable::Plain& each, std::string_view text) {
-    return each.json.find(text) != std::string::npos;
+    return each.json.contains(text);
   };
   for (const docker::ContainerTable::Plain& each : listed) {
     if (!each.running || !each.health.empty() || !mentions(each, labels::updateOrderLabel))

@@ -58,7 +58,7 @@ void writeCheck(Writer& out, const labels::ServerCheck& check) {
 std::string hostOf(const Route& route) {
   const labels::RoutedService& service = route.service;
   std::string host = service.host.empty() ? route.id : service.host;
-  if (host.find(':') != host.npos) host = "[" + host + "]";
+  if (host.contains(':')) host = "[" + host + "]";
   bool isUsual = service.port == (service.scheme == "https" ? 443 : 80);
   return isUsual ? host : host + ":" + std::to_string(service.port);
 }

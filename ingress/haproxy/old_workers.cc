@@ -18,7 +18,7 @@ size_t streamsOf(const std::string& masterSocket, pid_t worker) {
   std::istringstream lines(askHaproxy(masterSocket, command).value_or(""));
   size_t streams = 0;
   for (std::string line; std::getline(lines, line);) {
-    if (line.starts_with("0x") && line.find(" fe=GLOBAL ") == std::string::npos) streams++;
+    if (line.starts_with("0x") && !line.contains(" fe=GLOBAL ")) streams++;
   }
   return streams;
 }

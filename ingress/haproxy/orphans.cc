@@ -24,7 +24,7 @@ std::vector<pid_t> processesWithMaster(const std::string& masterSocket) {
   if (isGone) return found;
   for (const auto& each : std::filesystem::directory_iterator("/proc")) {
     const std::optional<uint64_t> pid = base::parseCount(each.path().filename().native());
-    if (pid && fileContent(each.path() / "cmdline").find(arguments) != std::string::npos &&
+    if (pid && fileContent(each.path() / "cmdline").contains(arguments) &&
         std::filesystem::read_symlink(each.path() / "ns/net", isGone) == network)
       found.push_back(static_cast<pid_t>(*pid));
   }

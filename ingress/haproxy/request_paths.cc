@@ -19,8 +19,7 @@ std::string plainSegments() {
 }
 
 bool needsEncoding(unsigned char byte) {
-  return byte > '~' ||
-         std::string_view(" \"#<>?`{}").find(static_cast<char>(byte)) != std::string_view::npos;
+  return byte > '~' || std::string_view(" \"#<>?`{}").contains(static_cast<char>(byte));
 }
 
 }  // namespace
@@ -47,7 +46,7 @@ void normalizePath(Writer& out, const std::string& acl) {
 }
 
 bool isPlainPath(const std::string& path) {
-  return path.find_first_of("%;\\") == path.npos && path.find("//") == path.npos &&
+  return path.find_first_of("%;\\") == path.npos && !path.contains("//") &&
          std::ranges::none_of(path, needsEncoding);
 }
 

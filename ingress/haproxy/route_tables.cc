@@ -60,7 +60,7 @@ std::optional<std::string> hostPattern(const Matcher& matcher) {
   if (matcher.kind != Matcher::Kind::host && matcher.kind != Matcher::Kind::serverName)
     return std::nullopt;
   if (matcher.isRegex) return wildcardPattern(matcher.value);
-  if (matcher.value.find(':') != std::string::npos) return std::nullopt;
+  if (matcher.value.contains(':')) return std::nullopt;
   return literalPattern(base::lowered(matcher.value));
 }
 

@@ -31,7 +31,7 @@ std::string runHaproxyCommand(const std::string& socket, const std::string& comm
       askHaproxy(socket, payload.empty() ? command : command + " <<\n" + std::string(payload));
   if (!response) throw std::runtime_error("HAProxy is not responding");
   const bool isDone = success.empty() ? response->find_first_not_of("\n ") == std::string::npos
-                                      : response->find(success) != std::string::npos;
+                                      : response->contains(success);
   if (!isDone) throw std::runtime_error("HAProxy rejected \"" + command + "\": " + *response);
   return *response;
 }

@@ -20,8 +20,7 @@ std::string forBothFamilies(const std::string& lines) {
     end = lines.find('\n', at);
     const std::string line = lines.substr(at, end + 1 - at);
     text += replaced(replaced(line, "$ip", "ip"), "$", "4");
-    if (line.find('$') != std::string::npos)
-      text += replaced(replaced(line, "$ip", "ip6"), "$", "6");
+    if (line.contains('$')) text += replaced(replaced(line, "$ip", "ip6"), "$", "6");
   }
   return text;
 }

@@ -105,8 +105,8 @@ void Directory::networkChanged(const overlay::Network& network, bool isGone) {
   if (!isInUse()) return workloads_.clear();
   if (!isKept) {
     updateAll([&network](const Entry& each) {
-      return std::ranges::count(each.second.endpoints, network.name, &catalog::Endpoint::network) >
-             0;
+      return std::ranges::contains(each.second.endpoints, network.name,
+                                   &catalog::Endpoint::network);
     });
   }
   changed_();

@@ -114,8 +114,8 @@ void warnOfOtherNetworks(const Snapshot& snapshot, const Ends& ends, const Endpo
                          const std::string& name, api::Explanation& explanation) {
   if (!verdictOf("from", allowing.from, ends.source, ends.port).allows()) return;
   for (const Endpoint& other : ends.destination.workload->endpoints) {
-    if (std::ranges::count(ends.source.workload->endpoints, other.network, &Endpoint::network) ==
-            0 ||
+    if (!std::ranges::contains(ends.source.workload->endpoints, other.network,
+                               &Endpoint::network) ||
         !snapshot.networks.contains(other.network) ||
         verdictOf("from", other.from, ends.source, ends.port).allows())
       continue;
@@ -227,7 +227,7 @@ api::Explanation explainConnection(const Snapshot& snapshot, const std::string& 
   for (const std::string& each : warnings)
     explanation.steps.push_back({"enforcement", "warning", "", each, ""});
   for (const char* status : {"warning", "failure"}) {
-    if (std::ranges::count(explanation.steps, status, &api::Finding::status) > 0)
+    if (std::ranges::contains(explanation.steps, status, &api::Finding::status))
       explanation.status = status;
   }
   return explanation;

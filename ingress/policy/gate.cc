@@ -146,7 +146,7 @@ base::Task<> Gate::awaitRecord(std::string id, std::vector<std::string> networks
   for (const base::Time until = context_.loop.now() + gateLimit; context_.loop.now() < until;) {
     const catalog::ContainerIndex::Entry* entry = context_.index.find(id).entry;
     const auto isRecorded = [entry](const std::string& name) {
-      return std::ranges::count(entry->second.endpoints, name, &catalog::Endpoint::network) > 0;
+      return std::ranges::contains(entry->second.endpoints, name, &catalog::Endpoint::network);
     };
     const bool isKnown = entry && entry->second.version > 0;
     if (isKnown && std::ranges::all_of(networks, isRecorded)) co_return;

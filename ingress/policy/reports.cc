@@ -134,7 +134,7 @@ api::SuggestedLabels suggestedLabels(const std::string& subject, const std::stri
     }
     if (each.source == subject) to[each.destination].insert(each.port);
     if (each.destination != subject && each.publisher != subject) continue;
-    if (each.source.find('=') != std::string::npos) {
+    if (each.source.contains('=')) {
       from[each.source].insert(each.publisher.empty() ? each.port : each.publisherPort);
     } else {
       warnings.insert(subject + " was reached from " + each.source +

@@ -30,7 +30,7 @@ std::vector<std::string> namesOf(const labels::PolicyEntry& entry, const Owner& 
   // A service outside of any stack is its own project. A service's name can have dots.
   std::vector<std::string> names{"service=" + name + "." +
                                  (owner.project.empty() ? name : owner.project)};
-  if (name.find('.') != std::string::npos) names.push_back("service=" + name);
+  if (name.contains('.')) names.push_back("service=" + name);
   return names;
 }
 

@@ -25,7 +25,7 @@ std::optional<cluster::NodeId> nodeAt(const Snapshot& snapshot, const overlay::A
     if (addresses.contains(address)) return node;
   }
   for (const auto& [id, network] : snapshot.networks) {
-    if (std::ranges::count(network->pools, address, &overlay::Pool::gateway) > 0)
+    if (std::ranges::contains(network->pools, address, &overlay::Pool::gateway))
       return snapshot.self;
   }
   const auto isGateway = [&address](const overlay::Subnet& each) { return each.at(1) == address; };

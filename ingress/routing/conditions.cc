@@ -17,8 +17,7 @@ bool isRootPrefix(const Matcher& matcher) {
 
 // A wildcard names a domain, and so has a dot.
 bool isForAllHosts(const Matcher& matcher) {
-  return matcher.kind == Matcher::Kind::host && matcher.isRegex &&
-         matcher.value.find("\\.") == std::string::npos;
+  return matcher.kind == Matcher::Kind::host && matcher.isRegex && !matcher.value.contains("\\.");
 }
 
 bool isLiteralPath(const Matcher& matcher) {
@@ -87,7 +86,7 @@ std::string_view pathOf(const Condition& condition) {
 
 bool coversRequests(const Condition& wide, const Condition& narrow) {
   return std::ranges::all_of(wide, [&narrow](const Matcher& each) {
-    return isRootPrefix(each) || std::ranges::count(narrow, each) > 0;
+    return isRootPrefix(each) || std::ranges::contains(narrow, each);
   });
 }
 

@@ -35,7 +35,7 @@ bool isForeign(const Served& server, const Served& definer) {
 
 // A member can rename an unprotected container and give it aliases, but cannot change this name.
 bool hasServiceName(const Served& served, const std::string& name) {
-  if (name.find('.') != name.npos) return false;  // an admin's route may serve that host
+  if (name.contains('.')) return false;  // an admin's route may serve that host
   if (served.workload != served.name)
     return served.workload == name || served.workload == served.stack + "_" + name;
   const std::string* service =
@@ -87,7 +87,7 @@ Route guardOf(const Step& step, const Served& definer, bool isProtected, const A
   std::vector<Member> asked = serversNamed(host, static_cast<uint16_t>(std::stoul(port)), definer,
                                            isProtected, all, refused);
   // Names within a network have no dot, and are nobody else's to take.
-  bool isPublic = host.find('.') != host.npos;
+  bool isPublic = host.contains('.');
   for (const Router* listed : routers) {
     if (!asked.empty() || !isPublic) break;
     const Router& router = *listed;

@@ -59,10 +59,9 @@ bool usesMiddleware(const Served& served, const std::string& name) {
   const labels::Routes& routes = labeledRoutesOf(served);
   return std::ranges::any_of(
              routes.routers,
-             [&](auto& each) { return std::ranges::count(each.middlewares, name) > 0; }) ||
-         std::ranges::any_of(routes.middlewares, [&](auto& each) {
-           return std::ranges::count(each.chained, name) > 0;
-         });
+             [&](auto& each) { return std::ranges::contains(each.middlewares, name); }) ||
+         std::ranges::any_of(routes.middlewares,
+                             [&](auto& each) { return std::ranges::contains(each.chained, name); });
 }
 
 bool areDifferentGuards(const labels::Middleware& one, const labels::Middleware& other) {
@@ -135,7 +134,7 @@ void separateMiddlewares(AllServed& all,
     const std::vector<const Served*>& owners = conflict.second;
     const bool isAmbiguous = hasDifferentGuards(owners, name);
     for (const auto* definer : definers) {
-      if (std::ranges::count(owners, &definer->second) == 0) continue;
+      if (!std::ranges::contains(owners, &definer->second)) continue;
       Served& served = all.at(definer->first);
       if (!served.labeled) served.labeled = served.routes;
       std::vector<labels::Middleware>& own = served.routes.middlewares;

@@ -79,7 +79,7 @@ Route guardedBy(const Route& sibling, Route route) {
   std::erase_if(added, [](const Step& each) { return !labels::guardsAccess(each); });
   if (losesPassword(sibling, route)) std::erase_if(added, isPassword);
   if (std::ranges::any_of(added, isPassword)) std::erase_if(route.steps, isPassword);
-  std::erase_if(added, [&](const Step& each) { return std::ranges::count(route.steps, each) > 0; });
+  std::erase_if(added, [&](const Step& each) { return std::ranges::contains(route.steps, each); });
   // The guards see the request as it was sent, but no password may be sent in clear text.
   const auto redirection = std::ranges::find(route.steps, Step::Kind::redirectScheme, &Step::kind);
   route.steps.insert(redirection == route.steps.end() ? route.steps.begin() : redirection + 1,
@@ -119,7 +119,7 @@ class RouteParts {
     if (!isServedThere && !guardsOtherEntries(sibling, route_)) return;
     std::vector<Entry> entries = open_;
     std::erase_if(entries, [&](const Entry& each) {
-      if (std::ranges::count(sibling.entries, each) == 0) return isServedThere;
+      if (!std::ranges::contains(sibling.entries, each)) return isServedThere;
       return !isServedThere || !decidesAccessAt(sibling, each);
     });
     if (entries.empty()) return;
@@ -129,8 +129,7 @@ class RouteParts {
         !losesPassword(sibling, route_))
       sibling.guardedRouters.insert(route_.router.name);
     if (shared == route_.router.any)
-      std::erase_if(open_,
-                    [&](const Entry& each) { return std::ranges::count(entries, each) > 0; });
+      std::erase_if(open_, [&](const Entry& each) { return std::ranges::contains(entries, each); });
     // A sibling that is asked earlier gets these requests itself.
     if (isServedThere && &sibling < &route_) return;
     Route part = guardedBy(sibling, route_);

@@ -90,7 +90,7 @@ void removeForeignRouters(Served& preview, const std::set<std::string>& takenHos
   const auto isOwnHost = [&](const labels::Condition& condition) {
     const std::string host = exactHost(condition);
     return accepted && !host.empty() && !takenHosts.contains(host) &&
-           std::ranges::count(labels::parts(*accepted), host, &labels::Part::text) > 0;
+           std::ranges::contains(labels::parts(*accepted), host, &labels::Part::text);
   };
   std::erase_if(routes.routers, [&](const labels::Router& router) {
     if (!router.isUdp && std::ranges::all_of(router.any, isOwnHost)) return false;

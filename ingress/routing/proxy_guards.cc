@@ -16,7 +16,7 @@ constexpr std::string_view passwordDirectory = "/etc/nginx/htpasswd";
 // A plain nginx can have the same directory, but it does not read the variables of other
 // containers.
 bool hasNginxProxyPasswords(const rapidjson::Value& entry) {
-  bool isProxy = base::text(entry, "Image").find("nginx-proxy") != std::string_view::npos;
+  bool isProxy = base::text(entry, "Image").contains("nginx-proxy");
   bool hasPasswords = false;
   for (const rapidjson::Value& mount : base::elements(entry, "Mounts")) {
     const std::string_view target = base::text(mount, "Destination");
@@ -27,8 +27,7 @@ bool hasNginxProxyPasswords(const rapidjson::Value& entry) {
 }
 
 bool namesEntryGuard(std::string_view text) {
-  return text.find(".http.middlewares") != std::string_view::npos ||
-         text.find(".http.tls.options") != std::string_view::npos;
+  return text.contains(".http.middlewares") || text.contains(".http.tls.options");
 }
 
 // Traefik serves such a router on all entry points, and with TLS on those that have it.
@@ -37,7 +36,7 @@ bool mayRelyOnEntryTls(const labels::Router& router, const BalancePlan& plan) {
     return each.router.isTls && sharesRequests(each.router, router);
   };
   const auto namesDomain = [](const labels::Condition& each) {
-    return exactHost(each).find('.') != std::string::npos;
+    return exactHost(each).contains('.');
   };
   return !router.isTcp && !router.isTls && router.entries.empty() &&
          std::ranges::any_of(router.any, namesDomain) &&
@@ -47,8 +46,7 @@ bool mayRelyOnEntryTls(const labels::Router& router, const BalancePlan& plan) {
 }  // namespace
 
 bool mayBeProxy(std::string_view image, std::string_view entry) {
-  return image.find("traefik") != std::string_view::npos ||
-         entry.find("/docker.sock") != std::string_view::npos;
+  return image.contains("traefik") || entry.contains("/docker.sock");
 }
 
 std::set<std::string> proxyGuardsOf(const BalancePlan& plan, bool hasTlsPort) {
@@ -66,8 +64,7 @@ std::set<std::string> proxyGuardsOf(const BalancePlan& plan, bool hasTlsPort) {
 
 std::set<std::string> proxyGuardsOf(std::string_view entry) {
   std::set<std::string> guards;
-  if (entry.find(passwordDirectory) == std::string_view::npos && !namesEntryGuard(entry))
-    return guards;
+  if (!entry.contains(passwordDirectory) && !namesEntryGuard(entry)) return guards;
   const rapidjson::Document json = base::parseJson(entry);
   if (hasNginxProxyPasswords(json))
     guards.insert("the passwords in " + std::string(passwordDirectory));

@@ -123,7 +123,7 @@ class TakenNames {
 
   void renameDefinition(const Served& definer, std::string& name) const {
     const auto found = taken_.find(name);
-    if (found != taken_.end() && std::ranges::count(found->second.members, &definer) > 0)
+    if (found != taken_.end() && std::ranges::contains(found->second.members, &definer))
       name += memberSuffix;
   }
 

@@ -46,7 +46,7 @@ void chooseEntries(const std::vector<Entry>& configured, std::vector<Entry>& kno
                           (entry->kind == Entry::Kind::tls || !name.ends_with("/tls"));
     if (entry && !isUsable) why = "entrypoint " + name + " has a different protocol";
     if (!isUsable) isMissing = !entry;
-    if (isUsable && std::ranges::count(route.entries, *entry) == 0) route.entries.push_back(*entry);
+    if (isUsable && !std::ranges::contains(route.entries, *entry)) route.entries.push_back(*entry);
   }
   if (router.entries.empty() && (router.isUdp || (router.isTcp && !router.isTls))) {
     why = "a TCP or UDP router must specify its entrypoint";

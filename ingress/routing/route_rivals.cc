@@ -27,7 +27,7 @@ bool outranks(const Router& wide, const Router& narrow) {
 bool takesServerName(const Router& tcp, const Router& http) {
   return std::ranges::any_of(http.any, [&tcp](const Condition& each) {
     const Condition name{{labels::Matcher::Kind::serverName, exactHost(each)}};
-    return std::ranges::count(tcp.any, name) > 0;
+    return std::ranges::contains(tcp.any, name);
   });
 }
 
@@ -46,7 +46,7 @@ bool meetAtEntry(const Route& one, const Route& other) {
       return redirectsToHttps(each, entry) ||
              (entry.kind == Entry::Kind::http && !each.problem.empty());
     };
-    return std::ranges::count(other.entries, entry.port, &Entry::port) > 0 &&
+    return std::ranges::contains(other.entries, entry.port, &Entry::port) &&
            !(mayRedirect(one) && mayRedirect(other));
   });
 }
@@ -123,7 +123,7 @@ const Route* takingServerNames(const Route& route, const Entry& entry,
     Router part;
     part.any = {condition};
     const auto other = std::ranges::find_if(others, [&](const Route* each) {
-      return each->router.isTls && std::ranges::count(each->entries, entry) > 0 &&
+      return each->router.isTls && std::ranges::contains(each->entries, entry) &&
              (route.router.isTcp ? takesServerName(part, each->router)
                                  : takesServerName(each->router, part));
     });

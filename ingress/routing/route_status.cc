@@ -214,7 +214,7 @@ RouteStatus routeStatus(const Route& route, const Definers& definers, const AllS
                ", which the setting balance_nodes asks for");
   applyEntries(status, route, seen);
   status.needsServers = !onlyRedirects(
-      route, std::ranges::count(status.servers, ServerState::serving, &ServerStatus::state) > 0);
+      route, std::ranges::contains(status.servers, ServerState::serving, &ServerStatus::state));
   if (status.needsServers) applyServers(status, route, definers);
   return status;
 }

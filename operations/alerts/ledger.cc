@@ -52,7 +52,7 @@ bool applyChange(Alerts& ledger, const LedgerChange& change) {
     ledger.push_back(std::move(alert));
   }
   for (const Alert& outage : change.outages) {
-    if (std::ranges::count(ledger, outage.id, &Alert::id) == 0)
+    if (!std::ranges::contains(ledger, outage.id, &Alert::id))
       markResolved(ledger.emplace_back(outage), change);
   }
   if (ledger == before) return false;

@@ -18,7 +18,7 @@ Alerts currentAlerts(const catalog::ObjectStore& store) {
   Alerts alerts = store.get(ledgerKind).value_or(Alerts());
   for (const auto& [id, outages] : store.list(outageKind)) {
     for (const Alert& each : outages) {
-      if (std::ranges::count(alerts, each.id, &Alert::id) == 0) alerts.push_back(each);
+      if (!std::ranges::contains(alerts, each.id, &Alert::id)) alerts.push_back(each);
     }
   }
   return alerts;

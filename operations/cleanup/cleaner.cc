@@ -91,7 +91,7 @@ base::Task<> Cleaner::recordArrival(std::string image, bool isPulled) {
   if (isNew || own.origin != Origin::user || !saved_.contains(id)) {
     own.origin = std::max(own.origin, isPulled ? Origin::pulled : Origin::copied);
     const std::string name = docker::listedImageName(image);
-    if (std::ranges::count(own.names, name) == 0) own.names.push_back(name);
+    if (!std::ranges::contains(own.names, name)) own.names.push_back(name);
   }
   own.lastUsed = now;
   own.wasNeeded = false;

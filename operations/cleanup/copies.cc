@@ -13,7 +13,7 @@ namespace {
 bool hasDigestsOf(const Copy& other, const Copy& copy) {
   return std::ranges::all_of(copy.digests, [&](const std::string& each) {
     return (each.ends_with(copy.id) && !copy.tags.empty() && !copy.isPinnedById) ||
-           std::ranges::count(other.digests, each) > 0;
+           std::ranges::contains(other.digests, each);
   });
 }
 
@@ -29,7 +29,7 @@ std::vector<Copy> earlierCopies(const Inventory& inventory, const Copy& copy) {
   for (auto each = first; each != last; ++each) {
     const Copy& other = each->second;
     if (rankOf(other) < rankOf(copy) && std::ranges::includes(other.tags, copy.tags) &&
-        hasDigestsOf(other, copy) && std::ranges::count(earlier, other.node, &Copy::node) == 0)
+        hasDigestsOf(other, copy) && !std::ranges::contains(earlier, other.node, &Copy::node))
       earlier.push_back(other);
   }
   return earlier;

@@ -38,7 +38,7 @@ base::Task<bool> DiskUse::measure() {
     if (!info.done) co_return false;
     directories_.emplace_back(base::text(base::parseJson(info.body), "DockerRootDir"));
     // The engine does not tell where a containerd of the system has its data.
-    if (info.body.find("io.containerd.snapshotter.") != std::string::npos)
+    if (info.body.contains("io.containerd.snapshotter."))
       directories_.emplace_back("/var/lib/containerd");
   }
   const auto limit = static_cast<int>(settings_.cleanupAbove - (fullSince_ ? pressureMargin : 0));

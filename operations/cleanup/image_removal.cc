@@ -18,7 +18,7 @@ base::Task<ImageRemoval> removeImage(catalog::NodeClient client, cluster::Node n
   const rapidjson::Document image = base::parseJson(found.body);
   std::vector<std::string> references = base::texts(image, "RepoTags");
   for (const std::string& each : references) {
-    if (each.find('@') == each.npos && std::ranges::count(tags, each) == 0)
+    if (!each.contains('@') && !std::ranges::contains(tags, each))
       removal.status = {409, "it has got the tag " + each};
   }
   if (!removal.status.ok()) co_return removal;

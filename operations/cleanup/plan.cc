@@ -34,7 +34,7 @@ bool isManaged(const Copy& copy, const LedgerEntry& entry) {
   return isBuilt(copy) || (entry.origin != Origin::user &&
                            std::ranges::all_of(copy.tags, [&](const std::string& each) {
                              return docker::isBuiltImage(each) ||
-                                    std::ranges::count(entry.names, each) > 0;
+                                    std::ranges::contains(entry.names, each);
                            }));
 }
 

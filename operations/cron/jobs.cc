@@ -36,7 +36,7 @@ std::string nameOf(const catalog::ContainerFacts& facts) {
 }
 
 bool mayMatter(const services::Service& service) {
-  return service.spec.find(".cron") != std::string::npos;
+  return service.spec.contains(".cron");
 }
 
 }  // namespace

@@ -34,7 +34,7 @@ TaskOutcome outcomeOf(const services::Service& service,
         isWanted(last) && isOver(last.state) && !restartOf(service.asked.restart, place, true);
     const bool isLost =
         !isWanted(last) && (isGlobal(service.asked.mode) || isRunOnce(service, key.first, place));
-    if (std::ranges::count(place.tasks, services::State::complete, &services::Task::state) > 0) {
+    if (std::ranges::contains(place.tasks, services::State::complete, &services::Task::state)) {
       ended++;
     } else if (hasGivenUp || isLost) {
       ended++;

@@ -60,7 +60,7 @@ base::Task<api::DoctorReport> Doctor::report(std::string only, bool startsContai
   }
   std::vector<bool> othersUp;
   for (const cluster::Node& node : agent.nodes()) {
-    if (std::ranges::count(nodes, node.id, &cluster::Node::id) == 0) othersUp.push_back(node.up);
+    if (!std::ranges::contains(nodes, node.id, &cluster::Node::id)) othersUp.push_back(node.up);
   }
   append(all, checkCluster(members, pinnedServices(), othersUp));
   append(all, parts_.moduleFindings());

@@ -107,7 +107,7 @@ base::Task<std::vector<std::string>> confirmNetworksWithoutNat(docker::Engine& e
   co_await base::sleepFor(engine.loop(), base::milliseconds(1'000));
   const std::vector<std::string> second = co_await findNetworksWithoutNat(engine);
   std::erase_if(first,
-                [&second](const auto& each) { return std::ranges::count(second, each) == 0; });
+                [&second](const auto& each) { return !std::ranges::contains(second, each); });
   co_return first;
 }
 

@@ -39,7 +39,7 @@ std::set<std::pair<std::string, std::string>> translatedSubnets(std::string_view
     std::string command, chain, source, subnet, negation, output, bridge;
     words >> command >> chain >> source >> subnet >> negation >> output >> bridge;
     if (source == "-s" && output == "-o" &&
-        (line.find("-j MASQUERADE") != line.npos || line.find("-j SNAT") != line.npos))
+        (line.contains("-j MASQUERADE") || line.contains("-j SNAT")))
       subnets.emplace(subnet, bridge);
   }
   return subnets;
@@ -50,7 +50,7 @@ std::set<std::pair<std::string, std::string>> translatedSubnets(std::string_view
 std::vector<std::string> networksWithoutNat(std::string_view networks, std::string_view rules) {
   std::vector<std::string> names;
   const rapidjson::Document listed = base::parseJson(networks);
-  if (rules.find("-N DOCKER\n") == rules.npos || !listed.IsArray()) return names;
+  if (!rules.contains("-N DOCKER\n") || !listed.IsArray()) return names;
   const auto translated = translatedSubnets(rules);
   for (const rapidjson::Value& network : listed.GetArray()) {
     for (const rapidjson::Value& pool : base::elements(base::child(network, "IPAM"), "Config")) {

@@ -52,11 +52,11 @@ Findings checkPeers(const std::vector<PeerFacts>& peers, const PathSettings& set
                   ok("gossip", "every other node responds to gossip")};
   if (settings.meshPort != 0) {
     passed.push_back(ok("mesh", "container traffic reaches every other node"));
-    if (std::ranges::count(found, "mesh", &Finding::check) == 0)
+    if (!std::ranges::contains(found, "mesh", &Finding::check))
       passed.push_back(ok("mtu", "no path drops large packets"));
   }
   for (Finding& each : passed) {
-    if (std::ranges::count(found, each.check, &Finding::check) == 0)
+    if (!std::ranges::contains(found, each.check, &Finding::check))
       found.push_back(std::move(each));
   }
   return found;

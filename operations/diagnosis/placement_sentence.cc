@@ -28,7 +28,7 @@ std::string placementSentence(std::string_view node, std::string_view reason) {
     const std::string_view score = reason.substr(start, reason.find(';', start) - start);
     std::string_view cause = clause;
     for (const auto& [preference, words] : preferenceClauses) {
-      if (score.find(preference) != score.npos) cause = words;
+      if (score.contains(preference)) cause = words;
     }
     sentence.append(", because ").append(cause);
     // An event such as a failover precedes the score, and unmet preferences follow it.

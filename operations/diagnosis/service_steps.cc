@@ -44,7 +44,7 @@ const Task* culpritOf(const ServiceFacts& facts) {
 bool isAboutImage(const std::string& error) {
   return std::ranges::any_of(
       std::initializer_list<const char*>{"No such image", "pull", "manifest", "registry", "/v2/"},
-      [&](const char* word) { return error.find(word) != error.npos; });
+      [&](const char* word) { return error.contains(word); });
 }
 
 std::string nodeNameOf(const Task& task, const ServiceFacts& facts) {
@@ -79,7 +79,7 @@ Findings taskSteps(const Task& task, const ServiceFacts& facts) {
     steps.push_back(
         failure("start", subject + " failed: " + task.error,
                 "correct the setting that the error names with \"docker service update\""));
-  } else if (task.state == State::failed && task.error.find("unhealthy") != task.error.npos) {
+  } else if (task.state == State::failed && task.error.contains("unhealthy")) {
     steps.push_back(failure("health", subject + " was stopped because its health check failed",
                             "correct the check or the application, or raise the start period"));
   } else if (task.state == State::failed) {

@@ -82,8 +82,8 @@ Findings checkTraffic(const std::vector<TrafficTest>& tests, const TrafficErrors
                               ok("metadata", "containers reach the metadata service"),
                               ok("ports", "published ports are forwarded to other nodes"),
                               ok("outbound", "containers' traffic leaves through NAT")}) {
-    if (std::ranges::count(tests, each.check, &TrafficTest::check) > 0 &&
-        std::ranges::count(found, each.check, &Finding::check) == 0)
+    if (std::ranges::contains(tests, each.check, &TrafficTest::check) &&
+        !std::ranges::contains(found, each.check, &Finding::check))
       found.push_back(each);
   }
   return found;

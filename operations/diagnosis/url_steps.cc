@@ -90,9 +90,9 @@ Finding backendStep(const ingress::Route& route, const ingress::AllServed& conta
       ready.push_back(found == containers.end() ? server.container : found->second.name);
   }
   for (const auto& [id, container] : containers) {
-    if (std::ranges::count(ready, container.name) == 0 &&
-        std::ranges::count(container.routes.services, route.service.name,
-                           &labels::RoutedService::name) > 0)
+    if (!std::ranges::contains(ready, container.name) &&
+        std::ranges::contains(container.routes.services, route.service.name,
+                              &labels::RoutedService::name))
       out.push_back(container.name);
   }
   if (!ready.empty()) return ok("backends", "requests go to " + listOf(ready));
@@ -129,7 +129,7 @@ std::optional<Url> parseUrl(std::string_view text) {
   }
   if (host.starts_with('[') && host.ends_with(']')) host = host.substr(1, host.size() - 2);
   url.host = base::lowered(host);
-  if (url.host.empty() || url.host.find(' ') != url.host.npos) return std::nullopt;
+  if (url.host.empty() || url.host.contains(' ')) return std::nullopt;
   return url;
 }
 

@@ -85,9 +85,8 @@ LogPattern::LogPattern(const std::string& expression) {
   if (!expression_->ok())
     throw base::ApiError(400, "the pattern of grep is not a regular expression: " +
                                   RE2(expression, options).error());
-  isAnchored_ = expression.find_first_of("^$") != expression.npos ||
-                expression.find("\\A") != expression.npos ||
-                expression.find("\\z") != expression.npos;
+  isAnchored_ = expression.find_first_of("^$") != expression.npos || expression.contains("\\A") ||
+                expression.contains("\\z");
 }
 
 // The lines of a terminal end with a carriage return too.

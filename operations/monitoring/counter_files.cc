@@ -58,7 +58,7 @@ NodeCounters readNodeCounters(const std::string& root,
   // The uplink of a system container is a virtual interface named eth0.
   node.network = parseNetDev(proc("net/dev"), [&root](std::string_view name) {
     if (name.starts_with("veth")) return false;
-    return (name.starts_with("eth") && name.find('.') == name.npos) ||
+    return (name.starts_with("eth") && !name.contains('.')) ||
            hasDevice(root + "/sys/class/net/", name);
   });
   node.disk = parseDiskStats(proc("diskstats"), [&root](std::string_view name) {

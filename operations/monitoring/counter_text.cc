@@ -137,7 +137,7 @@ std::map<std::string, RouteCounters> parseRouteCounters(
   const std::vector<std::string_view> columns = commaSeparated(takeUntil(text, '\n').substr(2));
   while (!text.empty()) {
     std::string_view line = takeUntil(text, '\n');
-    if (line.find(",BACKEND,") == line.npos) continue;
+    if (!line.contains(",BACKEND,")) continue;
     const std::vector<std::string_view> fields = commaSeparated(line);
     auto field = [&](std::string_view column) {
       const auto at = static_cast<size_t>(std::ranges::find(columns, column) - columns.begin());

@@ -13,7 +13,7 @@ constexpr base::milliseconds scrapeTimeout(9'000);  // Prometheus waits ten seco
 constexpr size_t maxScrapeBytes = size_t{8} << 20;
 
 std::string hostAndPort(const std::string& host, uint16_t port) {
-  const bool isIpv6 = host.find(':') != host.npos;
+  const bool isIpv6 = host.contains(':');
   return (isIpv6 ? "[" + host + "]" : host) + ":" + std::to_string(port);
 }
 

@@ -58,7 +58,7 @@ void changeInstall(const api::InstallOptionsChange& given, Install& install) {
   install.settings = given.settings.value_or(install.settings);
   require(install.settings.size() <= maxEntries, "Settings must be a list of at most 50 strings");
   for (const std::string& each : install.settings)
-    require(lineOf(each, "a setting").find('=') != each.npos && each[0] != '=',
+    require(lineOf(each, "a setting").contains('=') && each[0] != '=',
             "a setting must have the form KEY=VALUE");
   const std::string& url = install.package;
   require(url.empty() || url.starts_with("http://") || url.starts_with("https://"),

@@ -113,7 +113,7 @@ std::string dataOn(const Site& site, const cluster::NodeId& node) {
       pin = "has the volume " + key.substr(prefix.size());
   });
   for (const auto& [id, volume] : site.storage.volumes.all()) {
-    if (pin.empty() && std::ranges::count(volume.snapshotNodes(), node.text()) > 0)
+    if (pin.empty() && std::ranges::contains(volume.snapshotNodes(), node.text()))
       pin = "has a replica or snapshots of the volume " + volume.name;
   }
   return pin;

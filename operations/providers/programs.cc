@@ -157,7 +157,7 @@ base::Task<Description> Programs::describe(std::string name) {
 
 base::Task<> Programs::check(std::string kind, Account account) {
   const std::string hint = "; see \"docker drover " + kind + " providers\"";
-  if (std::ranges::count(builtIn_, account.provider, &Description::name) == 0 &&
+  if (!std::ranges::contains(builtIn_, account.provider, &Description::name) &&
       !paths().contains(account.provider))
     throw base::ApiError(400, "there is no provider " + account.provider + hint);
   std::string why;

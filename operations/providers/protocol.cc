@@ -18,8 +18,7 @@ constexpr size_t shortestCredential = 8;
 
 bool isNameOf(std::string_view name, std::string_view punctuation) {
   const auto isAllowed = [punctuation](char each) {
-    return std::isalnum(static_cast<unsigned char>(each)) ||
-           punctuation.find(each) != std::string_view::npos;
+    return std::isalnum(static_cast<unsigned char>(each)) || punctuation.contains(each);
   };
   return !name.empty() && name.size() <= 64 && std::isalnum(static_cast<unsigned char>(name[0])) &&
          std::ranges::all_of(name, isAllowed);
@@ -130,7 +129,7 @@ std::string whyUnusable(const Description& description, const Account& account) 
   names.reserve(description.options.size());
   for (const Description::Option& each : description.options) names.push_back(each.name);
   const auto unknown = std::ranges::find_if(account.options, [&names](const auto& each) {
-    return std::ranges::count(names, each.first) == 0;
+    return !std::ranges::contains(names, each.first);
   });
   if (unknown != account.options.end() && !description.takesOtherOptions)
     return subject + " has no option " + unknown->first +

@@ -89,10 +89,10 @@ void pushChange(ldns_pkt* packet, const Change& change) {
   for (const RecordSet& set : change.before) {
     for (const std::string& value : set.values)
       push(packet, prerequisites, set, LDNS_RR_CLASS_IN, &value);
-    if (std::ranges::count(change.after, set) == 0) push(packet, updates, set, LDNS_RR_CLASS_ANY);
+    if (!std::ranges::contains(change.after, set)) push(packet, updates, set, LDNS_RR_CLASS_ANY);
   }
   for (const RecordSet& set : change.after) {
-    if (std::ranges::count(change.before, set) > 0) continue;
+    if (std::ranges::contains(change.before, set)) continue;
     // A server silently ignores a record that would stand beside a CNAME.
     for (const std::string& type : set.type == "TXT"
                                        ? std::set<std::string>{"TXT", "CNAME"}
@@ -130,11 +130,7 @@ std::vector<std::string> keyWords(std::string_view text) {
     if (line.text.starts_with('#') || line.text.starts_with("// ")) continue;
     std::string rest(line.text);
     std::ranges::replace_if(
-        rest,
-        [](char each) {
-          return std::string_view("\t\"';:{}").find(each) != std::string_view::npos;
-        },
-        ' ');
+        rest, [](char each) { return std::string_view("\t\"';:{}").contains(each); }, ' ');
     for (const labels::Part& word : labels::parts(rest, ' ')) {
       if (!word.text.empty()) words.emplace_back(word.text);
     }

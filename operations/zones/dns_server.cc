@@ -14,7 +14,7 @@ constexpr size_t maxTransferred = 200'000;  // records
 std::pair<std::string, uint16_t> hostAndPort(std::string address) {
   std::optional<uint64_t> port = 53;
   const size_t colon = address.rfind(':');
-  if (std::ranges::count(address, ':') == 1 || address.find("]:") != std::string::npos) {
+  if (std::ranges::count(address, ':') == 1 || address.contains("]:")) {
     port = base::parseCount(address.substr(colon + 1));
     address.resize(colon);
   }

@@ -87,7 +87,7 @@ std::string whyNoRecords(const Zone& zone, const std::string& name, const Wanted
 bool isDelegated(const Zone& zone, const Listing& listing, std::string name) {
   for (; name.size() > zone.name.size(); name.erase(0, name.find('.') + 1)) {
     const auto found = listing.find(name);
-    if (found != listing.end() && std::ranges::count(found->second, "NS", &RecordSet::type) > 0)
+    if (found != listing.end() && std::ranges::contains(found->second, "NS", &RecordSet::type))
       return true;
   }
   return false;

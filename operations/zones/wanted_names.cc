@@ -68,7 +68,7 @@ class Collector {
 
   // The labels of a service count also while it has no tasks.
   void addService(const services::Service& service) {
-    if (service.spec.find("external") == std::string::npos) return;
+    if (!service.spec.contains("external")) return;
     const rapidjson::Document spec = base::parseJson(service.spec);
     labels::Labels& given = ofService_[service.id];
     const rapidjson::Value& container =
@@ -77,7 +77,7 @@ class Collector {
     for (const auto& each : base::textMap(container, "Labels")) given.insert(each);
     given["com.docker.swarm.service.name"] = service.asked.name;
     const bool usesMesh =
-        std::ranges::count(service.ports, false, &services::ServicePort::onHost) > 0;
+        std::ranges::contains(service.ports, false, &services::ServicePort::onHost);
     addLabels(given, "service " + service.asked.name, !service.ports.empty(),
               usesMesh ? ofMesh_ : Addresses());
     if (usesMesh) meshServices_.insert(service.id);

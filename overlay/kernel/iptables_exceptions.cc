@@ -22,8 +22,7 @@ bool matchesNewConnections(const std::string& rule) {
   std::istringstream words(rule);
   std::string load, module, option, states, next;
   words >> load >> module >> option >> states >> next;
-  return (option == "--ctstate" || option == "--state") && states.find("NEW") != states.npos &&
-         next == "-j";
+  return (option == "--ctstate" || option == "--state") && states.contains("NEW") && next == "-j";
 }
 
 FilterRule parseRule(const std::string& text) {

@@ -114,8 +114,7 @@ FilterRule parseRule(const rapidjson::Value& json) {
 
 const std::string& identifier(const std::string& name) {
   auto isAllowed = [](unsigned char each) {
-    return std::isalnum(each) != 0 ||
-           std::string_view("_-./").find(static_cast<char>(each)) != std::string_view::npos;
+    return std::isalnum(each) != 0 || std::string_view("_-./").contains(static_cast<char>(each));
   };
   if (name.empty() || !std::ranges::all_of(name, isAllowed))
     throw std::runtime_error("the name of a table or a chain has unusual characters");

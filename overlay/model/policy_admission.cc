@@ -12,8 +12,8 @@ namespace {
 bool hasUnknownPort(const docker::CreateRequest& request) {
   return request.publishesAllPorts() ||
          std::ranges::any_of(request.portBindings(), [](const docker::PortBinding& each) {
-           const bool isFixed = !each.hostPort.empty() && each.hostPort != "0" &&
-                                each.hostPort.find('-') == std::string::npos;
+           const bool isFixed =
+               !each.hostPort.empty() && each.hostPort != "0" && !each.hostPort.contains('-');
            return !isFixed && !docker::isLoopbackAddress(each.hostIp);
          });
 }

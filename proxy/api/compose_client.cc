@@ -8,7 +8,7 @@ constexpr base::milliseconds stopFollowsWithin(2'000), cancelFollowsWithin(500);
 }  // namespace
 
 bool isFromCompose(const base::Head& request) {
-  return request.find("User-Agent").value_or("").find("compose") != std::string_view::npos;
+  return request.find("User-Agent").value_or("").contains("compose");
 }
 
 void CancelledStops::createFailed(const Exchange& exchange) {

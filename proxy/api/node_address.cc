@@ -33,9 +33,7 @@ bool hasAddress(const std::vector<cluster::HostAddress>& host, const std::string
 
 // `address` is one of this host. Throws unless the listener has it, or can move to it.
 cluster::Endpoint listenerFor(const cluster::Endpoint& address, const cluster::Endpoint& listen) {
-  const auto isIpv6 = [](const cluster::Endpoint& each) {
-    return each.host().find(':') != std::string::npos;
-  };
+  const auto isIpv6 = [](const cluster::Endpoint& each) { return each.host().contains(':'); };
   if (address.port != listen.port || (listen.host() != "::" && isIpv6(address) != isIpv6(listen)))
     throw base::ApiError(409, "this node listens on " + listen.text() +
                                   "; to change the port or the address family, leave the cluster "
@@ -232,7 +230,7 @@ base::Task<> NodeAddress::awaitNodes(std::vector<cluster::NodeId> nodes) {
   for (const base::Time until = context_.loop.now() + nodesReturnWithin;;) {
     const std::vector<cluster::Node> all = context_.agent.nodes();
     const auto away = std::ranges::find_if(all, [&nodes](const cluster::Node& each) {
-      return (!each.up || each.isSuspect) && std::ranges::count(nodes, each.id) > 0;
+      return (!each.up || each.isSuspect) && std::ranges::contains(nodes, each.id);
     });
     if (away == all.end()) co_return;
     if (context_.loop.now() >= until)

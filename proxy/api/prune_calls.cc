@@ -169,7 +169,7 @@ base::Task<> PruneCalls::pruneImages(cluster::Node node, PruneRules rules, Prune
         co_await cleanup::removeImage(parts_.nodeClient, node, image.id, image.tags);
     if (removal.status.ok()) pruned.reclaimed += image.size;
     for (const std::string& each : removal.entries) {
-      if (std::ranges::count(pruned.entries, each) == 0) pruned.entries.push_back(each);
+      if (!std::ranges::contains(pruned.entries, each)) pruned.entries.push_back(each);
     }
   }
 }

@@ -34,7 +34,7 @@ base::Task<> WhyCalls::explain(Exchange& exchange, RouteMatch match) {
   const bool isContainerName = !parts_.index.named(target).empty();
   const catalog::Role role = exchange.principal.role;
   Explanation explanation;
-  if (target.find("://") != target.npos) {
+  if (target.contains("://")) {
     std::optional<diagnosis::Url> url = diagnosis::parseUrl(target);
     if (!url) throw base::ApiError(400, "invalid URL; use the form https://HOST[:PORT][/PATH]");
     explanation = co_await explainUrl(std::move(*url), role);

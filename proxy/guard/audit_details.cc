@@ -55,7 +55,7 @@ void notePull(AuditDetails& details, std::string_view query) {
   const docker::Query given = docker::parseQuery(query);
   std::string image = given.value(given.value("fromImage").empty() ? "repo" : "fromImage");
   const std::string tag = given.value("tag");
-  if (!tag.empty()) image.append(tag.find(':') == tag.npos ? ":" : "@").append(tag);
+  if (!tag.empty()) image.append(!tag.contains(':') ? ":" : "@").append(tag);
   noteImage(details, image);
 }
 

@@ -302,7 +302,7 @@ base::Task<ContainerVerdicts::Judged> ContainerVerdicts::judge(cluster::Node nod
     // An engine that restarts resolves the names of links again.
     for (const Dependency& each : fresh.dependencies) {
       if (each.kind == Dependency::Kind::container &&
-          std::ranges::count(judged.finding.dependencies, each) == 0)
+          !std::ranges::contains(judged.finding.dependencies, each))
         judged.finding.dependencies.push_back(each);
     }
   }

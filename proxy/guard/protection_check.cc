@@ -291,7 +291,7 @@ base::Task<Finding> ProtectionCheck::examineNetwork(std::string name, bool asksE
   if (holders.empty() && (!asksEngines || (isOfCluster && !mayBePrefix))) co_return finding;
 
   const auto holds = [&](const cluster::Node& node) {
-    return std::ranges::count(holders, node.id) > 0;
+    return std::ranges::contains(holders, node.id);
   };
   std::vector<cluster::Node> nodes = c_.nodes.nodes();
   std::erase_if(

@@ -162,7 +162,7 @@ void RequestGuard::Members::checkRoute(const Exchange& exchange, const RouteMatc
     throw base::ApiError(403, whyNoBuilds(rules));
   // The engine would take parameters from such a body.
   const std::string type = base::lowered(exchange.request().find("Content-Type").value_or(""));
-  if (type.find("multipart/") != type.npos)
+  if (type.contains("multipart/"))
     throw base::ApiError(403, allowlist::refusalText(rules, "send a multipart body"));
 }
 

@@ -64,8 +64,7 @@ base::Task<std::string> blankedResponse(ProtectionCheck& protection, catalog::Ro
   // hold a password. Lists without them are passed on unparsed.
   const bool isList =
       secrets == GuardedRoute::Secrets::inLabels || secrets == GuardedRoute::Secrets::ofVolumes;
-  if (isList && body.find(R"("Options":{")") == body.npos &&
-      body.find(R"("Annotations":{")") == body.npos)
+  if (isList && !body.contains(R"("Options":{")") && !body.contains(R"("Annotations":{")"))
     co_return allowlist::withBlankedLabels(std::move(body));
   if (isList || role < catalog::Role::member) co_return allowlist::blanked(body) + "\n";
   if (secrets == GuardedRoute::Secrets::ofImage) co_return body;

@@ -20,8 +20,7 @@ bool passesLogFilter(const std::string& filter, const std::string& value, std::s
                      const catalog::ContainerFacts& facts) {
   if (filter == "id") return id.starts_with(value);
   if (filter == "name")
-    return std::ranges::any_of(facts.names,
-                               [&](const auto& each) { return each.find(value) != each.npos; });
+    return std::ranges::any_of(facts.names, [&](const auto& each) { return each.contains(value); });
   if (filter == "stack")
     return hasLabelValue(facts, {"com.docker.stack.namespace", "com.docker.compose.project"},
                          value);
@@ -34,7 +33,7 @@ bool passesLogFilter(const std::string& filter, const std::string& value, std::s
       hasLabelValue(facts, {"com.docker.swarm.service.name", "com.docker.compose.service"}, value);
   constexpr size_t shortestId = 12;
   return isOfService ||
-         (filter == "target" && (std::ranges::count(facts.names, value) > 0 ||
+         (filter == "target" && (std::ranges::contains(facts.names, value) ||
                                  (value.size() >= shortestId && id.starts_with(value))));
 }
 
@@ -42,7 +41,7 @@ bool passesLogFilter(const std::string& filter, const std::string& value, std::s
 
 base::Result<LogSelection> LogSelection::parse(const docker::FilteredQuery& query) {
   for (const docker::ListFilter& each : query.filters) {
-    if (std::ranges::count(logFilters, each.name) == 0)
+    if (!std::ranges::contains(logFilters, each.name))
       return base::Status::failed("invalid filter '" + each.name +
                                   "'; use target, name, id, label, service, stack or node");
   }

@@ -115,7 +115,7 @@ std::vector<PrunableImage> prunableImages(std::string_view list, const PruneRule
                          size - std::min(size, base::number(each, "SharedSize"))},
                         base::texts(each, "RepoTags")};
     std::erase_if(image.tags, [](const std::string& tag) {
-      return tag.starts_with("<none>") || tag.find('@') != tag.npos;
+      return tag.starts_with("<none>") || tag.contains('@');
     });
     if ((image.tags.empty() || rules.takesTaggedImages) && !rules.keptImages.contains(image.id) &&
         static_cast<int64_t>(base::number(each, "Created")) <= rules.until &&

@@ -16,14 +16,14 @@ bool hidesRetiring(const docker::FilteredQuery& query) {
 
 bool isRetiringEntry(const docker::JsonObject& entry) {
   const std::string_view names = entry.find("Names");
-  return names.find(catalog::retiringMark) != names.npos &&
-         names.find(catalog::retiringName("", docker::insideQuotes(entry.find("Id")).value_or("")) +
-                    '"') != names.npos;
+  return names.contains(catalog::retiringMark) &&
+         names.contains(
+             catalog::retiringName("", docker::insideQuotes(entry.find("Id")).value_or("")) + '"');
 }
 
 std::string predecessorOf(const docker::JsonObject& entry) {
   const std::string_view names = entry.find("Names");
-  if (names.find(".moving.") == names.npos) return {};
+  if (!names.contains(".moving.")) return {};
   const rapidjson::Document json = base::parseJson(names);
   for (const rapidjson::Value& each : base::elements(json)) {
     if (!each.IsString()) continue;
@@ -33,7 +33,7 @@ std::string predecessorOf(const docker::JsonObject& entry) {
 }
 
 std::string withoutRetiringEvents(std::string lines) {
-  if (lines.find(catalog::retiringMark) == lines.npos) return lines;
+  if (!lines.contains(catalog::retiringMark)) return lines;
   std::string kept;
   for (std::string_view rest = lines; !rest.empty();) {
     const std::string_view line = rest.substr(0, std::min(rest.find('\n'), rest.size() - 1) + 1);

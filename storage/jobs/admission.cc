@@ -123,8 +123,7 @@ base::Task<base::Status> Admission::prepare(const orchestrator::CreateOrder& ord
     if (!admitted.ok()) co_return admitted;
   }
   const std::string body = order.request.body();
-  const rapidjson::Document json =
-      base::parseJson(body.find("io.drover.") == body.npos ? "{}" : body);
+  const rapidjson::Document json = base::parseJson(!body.contains("io.drover.") ? "{}" : body);
   std::map<std::string, labels::Labels> mountLabels;
   for (const rapidjson::Value& mount : base::elements(base::child(json, "HostConfig"), "Mounts")) {
     const labels::Labels given = labelsIn(base::child(mount, "VolumeOptions"));

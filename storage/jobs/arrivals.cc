@@ -197,7 +197,7 @@ base::Task<std::string> Arrivals::promote(std::vector<Volume> volumes,
   std::string message;
   for (const Volume& each : volumes) {
     co_await createEngineVolume(site_, each.definition);
-    if (std::ranges::count(sealed, each.id) > 0) {
+    if (std::ranges::contains(sealed, each.id)) {
       const std::string store = co_await site_.workers.pathOfVolume(workerName(each.id));
       const std::string volume = co_await site_.workers.pathOfVolume(each.name);
       const Arguments command = words("promote", "store=" + store, "volume=" + volume,

@@ -24,7 +24,7 @@ base::Task<bool> areDeleted(Repository repository, Arguments resticIds) {
   addSnapshots(left, json, &Snapshot::onTargets, "");
   co_return std::ranges::none_of(left, [&](const Snapshot& each) {
     auto isListed = [&](const auto& place) {
-      return std::ranges::count(resticIds, place.second) > 0;
+      return std::ranges::contains(resticIds, place.second);
     };
     return std::ranges::any_of(each.onTargets, isListed) ||
            std::ranges::any_of(each.damagedOn, isListed);
@@ -45,7 +45,7 @@ base::Task<std::string> Backups::backUp(std::vector<Volume> group, std::vector<s
   const base::Time since =
       kind.isManual ? base::Time::max()
                     : dueSince_.try_emplace(first, site_.context.loop.now()).first->second;
-  auto isDue = [&](const Volume& each) { return std::ranges::count(due, each.id) > 0; };
+  auto isDue = [&](const Volume& each) { return std::ranges::contains(due, each.id); };
   std::vector<Volume> copied;
   Failures failures;
   for (const Volume& each : group) {

@@ -25,14 +25,12 @@ std::vector<std::string> networkUsersOf(const Site& site,
   for (const auto& [id, entry] : site.context.index.of(owner.second.owner)) {
     const cluster::Record* record = site.context.records.find(
         owner.second.owner, std::string(catalog::containerRecords) + entry->first);
-    if (!record || entry->second.state != "running" ||
-        record->value.find(prefix) == std::string::npos)
-      continue;
+    if (!record || entry->second.state != "running" || !record->value.contains(prefix)) continue;
     const rapidjson::Document json = base::parseJson(record->value);
     const std::string_view mode = base::text(base::child(json, "HostConfig"), "NetworkMode");
     if (!mode.starts_with(prefix)) continue;
     const std::string named(mode.substr(prefix.size()));
-    if (named == owner.first || std::ranges::count(owner.second.names, named) > 0)
+    if (named == owner.first || std::ranges::contains(owner.second.names, named))
       ids.push_back(entry->first);
   }
   return ids;
@@ -64,7 +62,7 @@ base::Task<std::string> restartNetworkUsers(Site& site, std::vector<std::string>
     if (!entry || !node) continue;
     const std::vector<std::string> users = networkUsersOf(site, *entry);
     for (const std::string& id : users) {
-      const bool isLater = std::ranges::count(std::span(started).subspan(i), id) > 0;
+      const bool isLater = std::ranges::contains(std::span(started).subspan(i), id);
       if (isLater || !restarted.insert(id).second) continue;
       const catalog::NodeReply reply = co_await site.context.nodeClient.restart(*node, id);
       if (reply.done) started.push_back(id);

@@ -14,8 +14,7 @@ namespace {
 // A task leaves its device behind when it follows another volume, so the two form no group.
 bool staysBehind(const Volume& device, const Volume& other) {
   return device.isExternal && other.policy.moves &&
-         (device.isDirectory() ||
-          device.definition.find(catalog::perNodeVolumeLabel) != std::string::npos);
+         (device.isDirectory() || device.definition.contains(catalog::perNodeVolumeLabel));
 }
 
 bool mayShareContainers(const Volume& one, const Volume& other) {
@@ -41,7 +40,7 @@ std::vector<Volume> closureOf(const Volume& volume, Neighbors neighbors) {
   std::vector<const Volume*> found{&volume};
   for (size_t next = 0; next < found.size(); next++) {
     for (const Volume* other : neighbors(*found[next])) {
-      if (std::ranges::count(found, other->id, &Volume::id) == 0) found.push_back(other);
+      if (!std::ranges::contains(found, other->id, &Volume::id)) found.push_back(other);
     }
   }
   std::vector<Volume> group;

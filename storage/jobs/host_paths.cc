@@ -128,7 +128,7 @@ bool overlapsTarget(const HostDirectory& directory, const Target& target) {
 }
 
 bool isUnmounted(const std::string& lossReason) {
-  return lossReason.find(" was on the file system at ") != lossReason.npos;
+  return lossReason.contains(" was on the file system at ");
 }
 
 std::string directoryName(const Site& site, const std::string& path) {

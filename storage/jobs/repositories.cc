@@ -165,7 +165,7 @@ base::Task<> expireSnapshots(Site& site, std::string id, bool isDiskFull) {
     site.reports.edit(id, [now](VolumeStatus& status) { status.lastPrune = now; });
   }
   std::erase_if(all, [&](const Snapshot& each) {
-    return std::ranges::count(expired, each.id, &Snapshot::id) > 0;
+    return std::ranges::contains(expired, each.id, &Snapshot::id);
   });
   if (warnings.empty()) co_await releaseArchives(site, volume, std::move(all));
 }

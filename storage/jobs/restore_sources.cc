@@ -102,7 +102,7 @@ base::Task<std::vector<RestoreSource>> withItsGroup(Site& site, RestoreSource so
   std::erase_if(members, [&](const Volume& each) { return each.id == source.volume.id; });
   for (const std::string& backupId : snapshot.with) {
     const Volume* member = withBackupId(site, backupId);
-    if (!member || std::ranges::count(members, member->id, &Volume::id) > 0 ||
+    if (!member || std::ranges::contains(members, member->id, &Volume::id) ||
         (member->removed && !source.volume.removed))
       continue;
     if (source.volume.removed && !member->removed) {
@@ -127,7 +127,7 @@ base::Task<std::vector<RestoreSource>> withItsGroup(Site& site, RestoreSource so
       RestoreSource other = co_await findSource(site, each, snapshot.id);
       sources.push_back(std::move(other));
     } catch (const base::ApiError& error) {
-      if (std::ranges::count(snapshot.with, each.backupId) > 0)
+      if (std::ranges::contains(snapshot.with, each.backupId))
         throw base::ApiError(409,
                              "snapshot " + snapshot.id + " is of a group, but " + error.what() +
                                  "; choose another snapshot, or pass --only to restore volume " +

@@ -61,7 +61,7 @@ std::map<std::string, std::string> Rollbacks::requestsFor(const std::vector<Rest
     writeSnapshot(json.key("Safety"), safety);
     json.object("Sources");
     for (const RestoreSource& each : sources) {
-      if (std::ranges::count(ids, each.volume.id) > 0)
+      if (std::ranges::contains(ids, each.volume.id))
         writeSnapshot(json.key(each.volume.id), each.snapshot);
     }
     requests[node] = json.endObject().endObject().text();
@@ -183,7 +183,7 @@ base::Task<> Rollbacks::checkSafetySnapshot(Volume volume) {
   const std::string error = co_await errorOf(discardResult(runProgram(
       worker, words("room", std::string("path=") + storePath, site_.workers.minFree()))));
   // The worker of an older release cannot tell.
-  if (!error.empty() && error.find("unknown command") == std::string::npos)
+  if (!error.empty() && !error.contains("unknown command"))
     throw std::runtime_error("cannot save the current data of volume " + volume.name +
                              " first: " + error);
 }
@@ -202,8 +202,7 @@ base::Task<> Rollbacks::stopContainers(Part& part) {
     restore.acceptsHome = isHalfWritten(volumes[i]) && volumes[i].restore->acceptsHome;
     for (const User& each : users) {
       const Follower follower{each.id, true};
-      if (each.isActive() && !each.isTask() &&
-          std::ranges::count(restore.containers, follower) == 0)
+      if (each.isActive() && !each.isTask() && !std::ranges::contains(restore.containers, follower))
         restore.containers.push_back(follower);
     }
     Directory::Change begin = [&](Volume& each) {

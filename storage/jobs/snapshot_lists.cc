@@ -96,7 +96,7 @@ base::Task<std::vector<std::string>> markPartial(Site& site, Volume volume, Plac
     std::erase_if(theirs, [](const Snapshot& each) { return !each.isReadable(); });
     for (Snapshot& each : all) {
       const bool isExpected =
-          std::ranges::count(each.with, backupId) > 0 && (hasBackups || !each.onNodes.empty());
+          std::ranges::contains(each.with, backupId) && (hasBackups || !each.onNodes.empty());
       const auto same = std::ranges::find(theirs, each.id, &Snapshot::id);
       // A backup must restore without the nodes.
       const bool isLacking =

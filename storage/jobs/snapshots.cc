@@ -20,7 +20,7 @@ void noteCaptureTime(Snapshot& snapshot, const SyncRound& round) {
 base::Task<> prepareFirstRepositories(Site& site, std::vector<Volume> volumes,
                                       std::vector<std::string> ids) {
   for (const Volume& each : volumes) {
-    if (std::ranges::count(ids, each.id) == 0 || site.reports.of(each).lastSnapshot != 0) continue;
+    if (!std::ranges::contains(ids, each.id) || site.reports.of(each).lastSnapshot != 0) continue;
     for (const std::string& node : each.nodesWith(Role::replica))
       co_await errorOf(discardResult(prepareRepository(site, each, node)));
   }
@@ -33,7 +33,7 @@ Snapshot storedFor(const Site& site, const Volume& volume, Snapshot snapshot) {
   if (snapshot.isOfStack) {
     const std::vector<Volume> group = snapshotGroupOf(site, volume);
     std::erase_if(snapshot.with, [&group](const std::string& each) {
-      return std::ranges::count(group, each, &Volume::backupId) == 0;
+      return !std::ranges::contains(group, each, &Volume::backupId);
     });
   }
   std::erase(snapshot.with, volume.backupId);
@@ -207,14 +207,14 @@ base::Task<> Snapshots::takeStopped(std::vector<Volume> volumes, Snapshot snapsh
 base::Task<> Snapshots::capture(Capture& capture, Party& party) {
   std::vector<Volume> saved = capture.group;
   std::erase_if(saved,
-                [&](const Volume& each) { return std::ranges::count(capture.ids, each.id) == 0; });
+                [&](const Volume& each) { return !std::ranges::contains(capture.ids, each.id); });
   co_await warnOfCoveredDirectories(site_, std::move(saved));
   SyncRound round(site_, capture.progress);
   round.party = &party;
   std::vector<Volume> readLive;
   bool needsSync = false;
   for (const Volume& each : capture.group) {
-    if (std::ranges::count(capture.ids, each.id) == 0) continue;
+    if (!std::ranges::contains(capture.ids, each.id)) continue;
     if (hasReplica(each)) {
       needsSync = true;
       continue;
@@ -252,7 +252,7 @@ base::Task<> Snapshots::saveDirectly(Capture& capture, const SyncRound& round,
 base::Task<> Snapshots::startSavings(Capture& capture, SyncRound& round) {
   std::map<std::string, std::string> errors;  // by volume
   for (const SyncRound::Lane& lane : round.lanes) {
-    if (std::ranges::count(capture.ids, lane.volume.id) == 0) continue;
+    if (!std::ranges::contains(capture.ids, lane.volume.id)) continue;
     try {
       if (!lane.transfer) throw std::runtime_error(round.errors[lane.node]);
       if (lane.transfer->applied["postponed"])

@@ -71,8 +71,8 @@ User listedUser(const cluster::Node& node, const rapidjson::Value& entry,
 base::Task<std::vector<User>> usersOn(Site& site, cluster::Node node,
                                       std::vector<std::string> names) {
   // The engine cannot filter by the source of a bind mount.
-  const bool areVolumes = std::ranges::none_of(
-      names, [](const std::string& each) { return each.find('/') != each.npos; });
+  const bool areVolumes =
+      std::ranges::none_of(names, [](const std::string& each) { return each.contains('/'); });
   const std::string filters =
       areVolumes ? base::JsonWriter().object().members("volume", names).endObject().text() : "{}";
   base::HttpCall call =
@@ -234,7 +234,7 @@ base::Task<> stopUsers(Site& site, std::vector<Volume> volumes, std::vector<Foll
     if (active == users.end()) co_return;
     // An engine's list can show a container as running just after its stop.
     const bool isExpected =
-        active->isTask() || std::ranges::count(containers, Follower{active->id, true}) > 0;
+        active->isTask() || std::ranges::contains(containers, Follower{active->id, true});
     if (!isExpected || site.context.loop.now() > until)
       throw base::ApiError(409, "container " + active->name + " is still using the volume");
     co_await base::sleepFor(site.context.loop, checkStoppedEvery);

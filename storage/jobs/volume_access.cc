@@ -16,7 +16,7 @@ allowlist::Verdict judgeDirectory(const Volume& volume, const allowlist::Rules& 
   allowlist::Verdict verdict;
   for (const std::string& path : {volume.directory.path, volume.directory.realPath}) {
     const std::string exception = "bind=" + path + (writes ? "" : ":ro");
-    if (path.find(':') != path.npos || !allowlist::hasException(rules, exception))
+    if (path.contains(':') || !allowlist::hasException(rules, exception))
       verdict.refusal =
           allowlist::refusalText(rules, (writes ? "write to " : "read ") + path, exception);
   }

@@ -13,16 +13,16 @@ namespace {
 std::string escapedPattern(std::string_view path) {
   std::string pattern;
   for (const char each : path) {
-    if (std::string_view("*?[\\").find(each) != std::string_view::npos) pattern += '\\';
+    if (std::string_view("*?[\\").contains(each)) pattern += '\\';
     pattern += each == '\n' ? '?' : each;
   }
   return pattern;
 }
 
 bool isSelected(const labels::PathSelection& selection, const BindMount& mount) {
-  if (!selection.isAll) return std::ranges::count(selection.paths, mount.target) > 0;
+  if (!selection.isAll) return std::ranges::contains(selection.paths, mount.target);
   return mount.isWritable && mayHoldUserData(mount.source) &&
-         std::ranges::count(selection.excluded, mount.target) == 0;
+         !std::ranges::contains(selection.excluded, mount.target);
 }
 
 // Returns the container's exclusions that concern the directory `source`, relative to it.
@@ -42,9 +42,7 @@ std::string exclusionsBelow(const std::string& source, const labels::PathSelecti
       own = deepest->source.substr(source.size());
       // One pattern that does not parse would cancel the whole list.
       std::ranges::replace_if(
-          own,
-          [](char each) { return std::string_view("[\\!,*").find(each) != std::string_view::npos; },
-          '?');
+          own, [](char each) { return std::string_view("[\\!,*").contains(each); }, '?');
       own += pattern.substr(deepest->target.size());
     }
     if (!own.empty()) list.append(list.empty() ? "" : ",").append(own);
@@ -120,7 +118,7 @@ std::vector<SelectedDirectory> selectedDirectories(const labels::Labels& contain
   std::vector<SelectedDirectory> all;
   for (const BindMount& mount : mounts) {
     if (!isSelected(selection, mount) ||
-        std::ranges::count(all, mount.source, &SelectedDirectory::source) > 0)
+        std::ranges::contains(all, mount.source, &SelectedDirectory::source))
       continue;
     all.push_back({mount.source, stationaryLabelsOf(container), !selection.isAll});
     if (std::string list = exclusionsBelow(mount.source, selection, mounts); !list.empty())

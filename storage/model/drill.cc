@@ -19,7 +19,7 @@ bool isDatabaseSocket(std::string_view path) {
   if (path.starts_with("/var/run")) path.remove_prefix(4);
   return path == "/tmp" || path == "/run" || path == "/run/postgresql" || path == "/run/mysqld" ||
          path == "/run/mariadb" || path == "/run/mongodb" || path.ends_with(".sock") ||
-         path.find("/.s.PGSQL.") != path.npos;
+         path.contains("/.s.PGSQL.");
 }
 
 // Configuration and secrets are read-only files. A socket stays usable in a read-only mount.

@@ -111,7 +111,7 @@ std::string lossMessage(const Volume& volume, const std::string& reason) {
 
 void addStopped(Loss& loss, const std::vector<Follower>& containers) {
   for (const Follower& each : containers) {
-    if (each.ran && std::ranges::count(loss.containers, each) == 0) loss.containers.push_back(each);
+    if (each.ran && !std::ranges::contains(loss.containers, each)) loss.containers.push_back(each);
   }
 }
 
@@ -123,7 +123,7 @@ bool endLoss(Volume& volume) {
   // A restore that is done has only its containers left to start.
   if (!volume.restore) volume.restore = Restore{Restore::Phase::done, "", ""};
   for (Follower& each : stopped) {
-    if (std::ranges::count(volume.restore->containers, each.id, &Follower::id) == 0)
+    if (!std::ranges::contains(volume.restore->containers, each.id, &Follower::id))
       volume.restore->containers.push_back(std::move(each));
   }
   return true;

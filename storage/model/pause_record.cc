@@ -17,7 +17,7 @@ namespace {
 constexpr ptrdiff_t maxRecordedPauses = 24;
 
 bool isOwnPauseEvent(std::string_view line, const cluster::Records& records) {
-  if (line.find("pause\"") == line.npos) return false;
+  if (!line.contains("pause\"")) return false;
   const rapidjson::Document event = base::parseJson(line);
   const rapidjson::Value& actor = base::child(event, "Actor");
   const std::optional<cluster::NodeId> node =
@@ -50,8 +50,7 @@ bool coversTime(std::string_view record, int64_t time) {
 }
 
 std::string withoutStorageEvents(std::string lines, const cluster::Records& records) {
-  if (lines.find(docker::internalPrefix) == lines.npos && lines.find("pause\"") == lines.npos)
-    return lines;
+  if (!lines.contains(docker::internalPrefix) && !lines.contains("pause\"")) return lines;
   std::string shown;
   for (const labels::Part& line : labels::parts(lines, '\n')) {
     if (!line.text.empty() && !docker::isInternal(line.text) &&

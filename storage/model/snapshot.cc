@@ -68,7 +68,7 @@ void addSnapshots(SnapshotList& all, std::string_view json,
     if (!isPlainName(snapshot.id) || !isPlainName(resticId)) continue;
     const auto [position, isNew] = positions.emplace(snapshot.id, all.size());
     if (isNew) all.push_back(std::move(snapshot));
-    const bool isDamaged = std::ranges::count(tags, damagedTag) > 0;
+    const bool isDamaged = std::ranges::contains(tags, damagedTag);
     (all[position->second].*(isDamaged ? &Snapshot::damagedOn : where))[place] = resticId;
   }
   std::ranges::stable_sort(all, {}, &Snapshot::timeMs);

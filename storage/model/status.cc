@@ -40,7 +40,7 @@ void followTarget(VolumeStatus& status, const Volume& volume, const std::string&
 }
 
 bool isDiskFullError(std::string_view error) {
-  return error.find(replication::diskFullError) != std::string_view::npos;
+  return error.contains(replication::diskFullError);
 }
 
 std::string whyUnprotected(const Volume& volume, const VolumeStatus& status) {

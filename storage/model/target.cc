@@ -31,7 +31,7 @@ constexpr std::array backendOptions{"s3.storage-class", "s3.region",        "s3.
 std::string normalizedText(std::string_view text) {
   std::string plain(text.substr(text.starts_with("\xEF\xBB\xBF") ? 3 : 0));
   std::erase(plain, '\r');
-  if (plain.find('\0') != plain.npos) refuseTarget("the input is not UTF-8 text");
+  if (plain.contains('\0')) refuseTarget("the input is not UTF-8 text");
   return plain;
 }
 
@@ -40,7 +40,7 @@ std::string checkedUrl(std::string_view given) {
   while (url.size() > 1 && url.back() == '/') url.pop_back();
   if (url.size() > 1024 || labels::hasControls(url)) refuseTarget("the URL is not valid");
   if (url.starts_with('/')) {
-    if (url == "/" || (url + "/").find("/../") != url.npos)
+    if (url == "/" || (url + "/").contains("/../"))
       refuseTarget("the directory must be below / and must not contain \"..\"");
     return url;
   }
@@ -58,9 +58,9 @@ std::string checkedUrl(std::string_view given) {
   const bool hasPath = server.size() < rest.size();
   const bool isComplete =
       (kind == "s3:" && hasPath) || (kind == "rest:" && isHttp) ||
-      (kind == "sftp:" && !isHttp && (hasSlashes ? hasPath : server.find(':') != server.npos));
+      (kind == "sftp:" && !isHttp && (hasSlashes ? hasPath : server.contains(':')));
   if (!isComplete || server.empty() || server.front() == '-' ||
-      server.substr(at + 1).starts_with('-') || server.find(' ') != server.npos)
+      server.substr(at + 1).starts_with('-') || server.contains(' '))
     refuseTarget(
         "the URL must be s3:SERVER/BUCKET[/PREFIX], sftp:USER@HOST:PATH, "
         "rest:https://SERVER[/PATH] "
@@ -87,7 +87,7 @@ std::map<std::string, std::string> readCredentials(const std::string& text) {
   for (const labels::Part& part : labels::parts(text, '\n')) {
     const std::string where = "line " + std::to_string(++number) + " of the credentials ";
     std::string_view line = part.text;
-    if (line.empty() || std::string_view("#;[").find(line.front()) != line.npos) continue;
+    if (line.empty() || std::string_view("#;[").contains(line.front())) continue;
     if (line.starts_with("export ")) line.remove_prefix(7);
     const size_t equals = line.find('=');
     std::string_view given = base::trimmed(line.substr(0, equals));
@@ -121,8 +121,8 @@ std::string readHostKeys(const std::string& text) {
 }
 
 void checkOption(const std::string& name, const std::string& value) {
-  const bool isLimit = std::ranges::count(limitOptions, name) > 0;
-  if (!isLimit && std::ranges::count(backendOptions, name) == 0) {
+  const bool isLimit = std::ranges::contains(limitOptions, name);
+  if (!isLimit && !std::ranges::contains(backendOptions, name)) {
     std::vector<std::string_view> all(limitOptions.begin(), limitOptions.end());
     all.insert(all.end(), backendOptions.begin(), backendOptions.end());
     refuseTarget("an option must be " + labels::alternatives({all.begin(), all.end()}));
@@ -139,7 +139,7 @@ void checkOption(const std::string& name, const std::string& value) {
 std::vector<std::string> targetFlags(const Target& target) {
   std::vector<std::string> flags;
   for (const auto& [name, value] : target.options) {
-    const bool isLimit = std::ranges::count(limitOptions, name) > 0;
+    const bool isLimit = std::ranges::contains(limitOptions, name);
     flags.push_back(
         std::string(isLimit ? "--" : "--option=").append(name).append("=").append(value));
   }
@@ -153,7 +153,7 @@ Target requestedTarget(const api::BackupLocation& request) {
   for (const auto& [name, value] : target.options) checkOption(name, value);
   const std::string credentials = normalizedText(request.credentials);
   target.caCertificate = normalizedText(request.caCertificate);
-  if (!target.caCertificate.empty() && target.caCertificate.find("-----BEGIN") == std::string::npos)
+  if (!target.caCertificate.empty() && !target.caCertificate.contains("-----BEGIN"))
     refuseTarget("the CA certificate is not in PEM format");
   if (!target.isSftp()) {
     target.environment = readCredentials(credentials);
@@ -167,7 +167,7 @@ Target requestedTarget(const api::BackupLocation& request) {
   }
   target.hostKey = readHostKeys(normalizedText(request.hostKey));
   const size_t begin = credentials.find("-----BEGIN");
-  if (begin == credentials.npos || credentials.find("PRIVATE KEY") == credentials.npos)
+  if (begin == credentials.npos || !credentials.contains("PRIVATE KEY"))
     refuseTarget("SFTP needs a private key without a passphrase; pass it with --credentials-stdin");
   target.sshKey = credentials.substr(begin) + "\n";
   return target;

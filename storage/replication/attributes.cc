@@ -79,7 +79,7 @@ Attributes decodeAttributes(std::string_view encoded) {
   attributes.modified.tv_nsec = below(1'000'000'000);
   while (!reader.atEnd()) {
     const std::string name(reader.text());
-    if (!isCopied(name) || name.find('\0') != name.npos) throwMalformed("invalid attribute name");
+    if (!isCopied(name) || name.contains('\0')) throwMalformed("invalid attribute name");
     attributes.extended[name] = reader.text();
   }
   return attributes;

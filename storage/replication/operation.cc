@@ -36,8 +36,7 @@ bool isValid(const Operation& operation) {
     return path.empty() || isValidPath(path);
   }
   if (kind == hardLink && (!isValidPath(bytes) || bytes == path)) return false;
-  if (kind == symlink &&
-      (bytes.empty() || bytes.size() >= PATH_MAX || bytes.find('\0') != bytes.npos))
+  if (kind == symlink && (bytes.empty() || bytes.size() >= PATH_MAX || bytes.contains('\0')))
     return false;
   return isValidPath(path);
 }

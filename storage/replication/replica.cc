@@ -42,7 +42,7 @@ int64_t latestChange(int directory, size_t depth = 0) {
 bool isTemporary(const std::runtime_error& error) {
   const auto* system = dynamic_cast<const std::system_error*>(&error);
   constexpr std::array codes{ENOSPC, EDQUOT, EIO, EROFS, ENOMEM, EMFILE, ENFILE};
-  return system && std::ranges::count(codes, system->code().value()) > 0;
+  return system && std::ranges::contains(codes, system->code().value());
 }
 
 }  // namespace

@@ -73,7 +73,7 @@ void ExecOutput::takeLine(std::string_view line) {
     }
     hasExited = report.word == "exit";
   } else if (!line.empty()) {
-    retries += line.find("retrying after") != line.npos;
+    retries += line.contains("retrying after");
     if (const std::string_view pack = corruptPackIn(line);
         !pack.empty() && corruptPacks.size() < maxCorruptPacks)
       corruptPacks.emplace(pack);

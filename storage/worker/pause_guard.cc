@@ -46,7 +46,7 @@ bool resumeContainer(cli::Client& engine, const std::string& container) {
   for (int attempt = 0; attempt < resumeAttempts; attempt++) {
     const auto [status, error] = postAction(engine, container, "unpause");
     // Engines have no status of its own for a container that is not paused.
-    if (error.empty() || status == 404 || error.find("not paused") != error.npos) return true;
+    if (error.empty() || status == 404 || error.contains("not paused")) return true;
     ::usleep(500'000);
   }
   return false;

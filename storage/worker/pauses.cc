@@ -89,12 +89,12 @@ base::Task<> Pauses::supervise(std::shared_ptr<Pause> pause) {
   markers_.insert(pause->marker);
   pause->error = co_await errorOf(runGuard(*pause));
   const bool isResumed =
-      pause->output.ends_with("expired\n") || pause->output.find("\nresumed ") != std::string::npos;
+      pause->output.ends_with("expired\n") || pause->output.contains("\nresumed ");
   pause->isRefused = pause->output.starts_with("error ");
   if (pause->isRefused)
     pause->error =
         "cannot pause a container: " + pause->output.substr(6, pause->output.find('\n') - 6);
-  if (pause->isRefused && pause->error.find("is restarting") != std::string::npos)
+  if (pause->isRefused && pause->error.contains("is restarting"))
     pause->error +=
         "; if it keeps crashing, stop it with \"docker stop\" and take the snapshot again";
   if (!isResumed) {
@@ -160,7 +160,7 @@ base::Task<> Pauses::resume(std::vector<std::string> containers, std::string mar
   for (const std::string& id : containers) {
     const base::HttpReply reply = co_await context_.engine.call(
         catalog::changeCall("POST", "/containers/" + id + "/unpause"));
-    if (reply.status >= 500 && reply.body.find("not paused") == std::string::npos)
+    if (reply.status >= 500 && !reply.body.contains("not paused"))
       error = "cannot resume container " + id + ": " + reply.body;
   }
   if (!error.empty()) throw std::runtime_error(error);

@@ -50,7 +50,7 @@ Arguments backupArguments(const Snapshot& snapshot, const std::string& volumeNam
 std::string literalPattern(std::string_view path) {
   std::string pattern;
   for (const char each : path) {
-    if (std::string_view("*?[\\").find(each) != std::string_view::npos) pattern += '\\';
+    if (std::string_view("*?[\\").contains(each)) pattern += '\\';
     pattern += each;
   }
   return pattern;

@@ -80,7 +80,7 @@ ImageFiles findImageFiles(const std::string& restic) {
     addProgram(files, "/usr/bin/ssh", ssh.front());
   for (const std::string& each : programsInPath("tar")) {
     if (!files.paths.contains(tarPath) &&
-        base::runCommand({each, "--version"}).out.find("GNU tar") != std::string::npos)
+        base::runCommand({each, "--version"}).out.contains("GNU tar"))
       addProgram(files, tarPath, each);
   }
   if (const char* authorities = base::systemCaFile(); std::filesystem::exists(authorities))

@@ -206,7 +206,7 @@ base::Task<std::string> Workers::startJobHere(std::string request) {
   const std::string name = workerName("job-" + catalog::randomId());
   const std::string error = co_await errorOf(createAndStart(name, createBody(spec)));
   if (error.empty()) co_return idRequest(name);
-  if (spec.network != "host" || error.find("user namespaces") == error.npos)
+  if (spec.network != "host" || !error.contains("user namespaces"))
     throw base::ApiError(409, error);
   spec.network = "bridge";  // the engine runs with userns-remap
   co_await createAndStart(name, createBody(spec));

@@ -68,7 +68,7 @@ Test(object_store, names_the_unreachable_nodes) {
   const base::Status status = hosts.stage.run(base::statusOf(appendTo(hosts.one(), 'a')));
   cr_expect_eq(status.code(), 503);
   for (const char* part : {"cannot update note one: no quorum (", "host-2", "host-3"})
-    cr_expect(status.why().find(part) != std::string::npos, "%s", status.why().c_str());
+    cr_expect(status.why().contains(part), "%s", status.why().c_str());
 }
 
 Test(object_store, rejects_an_object_above_the_size_limit) {
@@ -84,7 +84,7 @@ Test(object_store, keeps_out_a_node_that_cannot_read_objects_after_a_collection)
   cluster::Agent& agent = hosts.one().agent();
   auto isTooOld = [&] {
     const base::Status status = hosts.stage.run(base::statusOf(admitOldNode(agent)));
-    return status.why().find("too new for the joining node") != std::string::npos;
+    return status.why().contains("too new for the joining node");
   };
   cr_expect_not(isTooOld());
   for (size_t i = 0; i < cluster::ObjectOptions().collectAt; i++) {

@@ -131,7 +131,7 @@ void checkMatrix(auth::Credential::Kind kind) {
     client.become(role);
     for (const MatrixRow& row : rows) {
       if (row.permission == "anonymous") continue;
-      const bool isAllowed = permissions.find(row.permission) != permissions.npos;
+      const bool isAllowed = permissions.contains(row.permission);
       const base::HttpReply reply =
           client.ask(row.method, (isAllowed ? "/v1.23" : "/v1.41") + row.path);
       const bool isAsExpected =

@@ -11,7 +11,7 @@ Test(compose_project, a_path_cannot_leave_the_root) {
 
 Test(compose_project, the_default_files_are_preferred_in_the_order_of_compose) {
   const std::vector<std::string> found = docker::defaultComposeFiles(
-      "a", [](const std::string& path) { return path.find("docker-compose") != path.npos; });
+      "a", [](const std::string& path) { return path.contains("docker-compose"); });
   cr_expect(
       (found == std::vector<std::string>{"a/docker-compose.yml", "a/docker-compose.override.yml"}));
 }

@@ -57,7 +57,7 @@ Test(compose_variables, a_fault_names_its_line_but_not_its_text) {
   for (const char* each : {"A=1\nhunter2 B=1", "A=1\nB='hunter2", "A=1\nB=${hunter2"}) {
     docker::Variables read;
     const std::string why = docker::readEnvFile(each, exampleShell, read).why();
-    cr_expect(why.starts_with("line 2 ") && why.find("hunter2") == why.npos, "%s", why.c_str());
+    cr_expect(why.starts_with("line 2 ") && !why.contains("hunter2"), "%s", why.c_str());
   }
 }
 

@@ -33,7 +33,7 @@ std::string RevokedAccess::readmission(size_t number) const {
     if (decision.status == 0 && holder.refusedBy.contains(number))
       return "admits " + describe(holder) + ", which it has refused before";
     // A crash can lose a revocation, and an expiry ends when the clock jumps back.
-    const bool isOnlyExpired = decision.refusal.find(" expired at ") != std::string::npos;
+    const bool isOnlyExpired = decision.refusal.contains(" expired at ");
     if (decision.status == 403 && !isOnlyExpired) holder.refusedBy.insert(number);
   }
   return {};
@@ -99,7 +99,7 @@ void RevokedAccess::revoke(Holder& holder, size_t machine) {
   const std::vector<std::string> unreachable =
       base::texts(base::parseJson(reply.body), "Unreachable");
   for (const std::unique_ptr<Machine>& each : machines_.all()) {
-    if (std::ranges::count(unreachable, each->host->name()) > 0) continue;
+    if (std::ranges::contains(unreachable, each->host->name())) continue;
     if (!each->isUp() || holder.decisionOf(*each).status == 0)
       throw std::runtime_error(each->host->name() + " is not reported as unreachable, but lacks " +
                                "the revocation of " + describe(holder));

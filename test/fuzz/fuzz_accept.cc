@@ -10,7 +10,7 @@
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   const std::string_view bytes(reinterpret_cast<const char*>(data), size);
   const std::string_view type = proxy::eventMediaType(bytes, "");
-  fuzz::require(base::lowered(bytes).find(type) != std::string::npos);
+  fuzz::require(base::lowered(bytes).contains(type));
   fuzz::require(proxy::encodeEvents(std::string(bytes), type).size() >= size);
   return 0;
 }

@@ -22,7 +22,7 @@ base::Fd fileWith(std::string_view bytes) {
 }
 
 void requireBeneath(std::string_view path) {
-  fuzz::require(!path.starts_with('/') && path.find('\0') == path.npos);
+  fuzz::require(!path.starts_with('/') && !path.contains('\0'));
   for (const auto& each : std::filesystem::path(path)) fuzz::require(each != "..");
 }
 

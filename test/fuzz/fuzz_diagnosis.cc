@@ -14,7 +14,7 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   if (const std::optional<diagnosis::Url> url = diagnosis::parseUrl(text))
     fuzz::require(!url->host.empty() && url->port != 0 && url->path.starts_with('/'));
   for (const std::string& line : diagnosis::logLines(text))
-    fuzz::require(line.size() <= 503 && line.find('\n') == line.npos);
+    fuzz::require(line.size() <= 503 && !line.contains('\n'));
   for (const diagnosis::Finding& step : diagnosis::containerSteps(text))
     fuzz::require(step.remedy.empty() == (step.severity == diagnosis::Severity::ok));
   diagnosis::readFindings(base::parseJson(text), "Checks");

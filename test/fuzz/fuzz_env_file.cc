@@ -14,7 +14,7 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   docker::Variables before, after;
   const bool isValid = docker::readEnvFile(text, lookup, before).ok();
   fuzz::require(std::ranges::count(hidden, '\n') == std::ranges::count(text, '\n'));
-  if (text.find("_overridden_") != text.npos) return 0;
+  if (text.contains("_overridden_")) return 0;
   fuzz::require(docker::readEnvFile(hidden, lookup, after).ok() == isValid);
   before.erase("A");
   after.erase("_overridden_A");

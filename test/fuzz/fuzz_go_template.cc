@@ -13,7 +13,7 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
     const std::string output =
         templates::renderGoTemplate(text, "file", {{"A", "\a: b"}, {"N", "3"}}, "shop");
     fuzz::require(output.size() <= docker::maxProjectBytes);
-    fuzz::require(output.find('\a') == output.npos || text.find('\a') != text.npos);
+    fuzz::require(!output.contains('\a') || text.contains('\a'));
   } catch (const base::ApiError& error) {
     fuzz::require(error.status() == 400);
   }

@@ -15,7 +15,7 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   }
   const std::string error = providers::errorOf({1, "", text}, {"TOKEN=hunter2hunter2\n", text});
   fuzz::require(!error.empty() && error.size() <= 500 && base::isText(error));
-  fuzz::require(error.find('\n') == std::string::npos);
-  fuzz::require(error.find("hunter2hunter2") == std::string::npos);
+  fuzz::require(!error.contains('\n'));
+  fuzz::require(!error.contains("hunter2hunter2"));
   return 0;
 }

@@ -10,7 +10,6 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   const std::string_view bytes(reinterpret_cast<const char*>(data), size);
   const std::string file(bytes);
   const std::string edited = dns::withHostServers(file, {"10.0.0.2"});
-  if (file.find("drover") == std::string::npos)
-    fuzz::require(dns::withEmbeddedServer(edited) == file);
+  if (!file.contains("drover")) fuzz::require(dns::withEmbeddedServer(edited) == file);
   return 0;
 }

@@ -28,7 +28,7 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   try {
     const storage::Target target =
         storage::requestedTarget(base::decodeJson<api::BackupLocation>(base::parseJson(text)));
-    fuzz::require(target.url.find('\0') == std::string::npos && target.url.front() != '-');
+    fuzz::require(!target.url.contains('\0') && target.url.front() != '-');
   } catch (const base::ApiError& refused) {
     fuzz::require(refused.status() == 400);
   }

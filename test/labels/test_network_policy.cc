@@ -46,7 +46,7 @@ Test(labels_network_policy, a_bad_value_names_its_cause) {
       {labels::publishAllowLabel, "10.0.0.0/8 5432", "no address"},
       {labels::policyModeLabel, "audti", "audit"}};
   for (const auto& [key, value, cause] : cases)
-    cr_expect(policyProblemOf(key, value).find(cause) != std::string::npos, "%s", value.c_str());
+    cr_expect(policyProblemOf(key, value).contains(cause), "%s", value.c_str());
 }
 
 Test(labels_network_policy, a_network_with_a_bad_label_allows_nothing) {

@@ -96,8 +96,7 @@ Test(storage_formats, a_bad_target_is_refused_without_its_secrets) {
     } catch (const base::ApiError& refused) {
       error = refused.what();
     }
-    cr_expect(error.find(wanted) != error.npos && error.find("hunter2") == error.npos, "%s: %s",
-              url, error.c_str());
+    cr_expect(error.contains(wanted) && !error.contains("hunter2"), "%s: %s", url, error.c_str());
   }
 }
 

@@ -140,5 +140,5 @@ Test(storage_loss, a_loss_during_a_restore_names_the_only_remedy_that_works) {
   volume.restore = Restore{Restore::Phase::writing, "v1", "3f9a"};
   const std::string message = lossMessage(volume, "it is missing");
   cr_expect(message.ends_with("\"docker drover volume restore db@3f9a\""));
-  cr_expect(message.find("promote") == message.npos && message.find("accept") == message.npos);
+  cr_expect(!message.contains("promote") && !message.contains("accept"));
 }

@@ -40,7 +40,7 @@ Test(storage_protection, contradictory_labels_leave_the_last_valid_policy_in_for
     volume = decodeVolume("v1", encodeVolume(volume)).value_or(Volume());
   cr_expect(volume.policy.backupTarget == "offsite" &&
             volume.policy.maxLoss == std::chrono::minutes(5));
-  cr_expect(whyUnprotected(volume, {}).find("at least twice") != std::string::npos);
+  cr_expect(whyUnprotected(volume, {}).contains("at least twice"));
 }
 
 Test(storage_protection, a_stored_loss_and_a_group_restore_open_whole) {

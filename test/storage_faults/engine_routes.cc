@@ -47,7 +47,7 @@ std::string listContainers(const FakeEngine& engine, const EngineRequest& reques
   for (const Container& each : engine.containers) {
     auto matches = [&](const std::string& filter, const std::string& value) {
       if (filter == "id") return each.id.starts_with(value);
-      if (filter == "name") return each.name.find(value) != std::string::npos;
+      if (filter == "name") return each.name.contains(value);
       if (filter == "volume") return each.uses(value);
       throw std::logic_error("the fake engine lacks the filter " + filter);
     };
@@ -101,7 +101,7 @@ EngineResponse changeContainer(FakeEngine& engine, Container& container, const s
     engine.unpause(container);
   } else if (action == "rename") {
     const std::string name = request.query.value("name");
-    if (std::ranges::count(engine.containers, name, &Container::name) > 0)
+    if (std::ranges::contains(engine.containers, name, &Container::name))
       throw base::ApiError(409, "Conflict. The container name is already in use");
     container.name = name;
     engine.emit(container, "rename");
@@ -143,7 +143,7 @@ EngineResponse respondForVolumes(FakeEngine& engine, const std::string& name,
     json.object().list("Volumes");
     for (const auto& each : engine.volumes) {
       auto matches = [&](const std::string&, const std::string& part) {
-        return each.first.find(part) != std::string::npos;
+        return each.first.contains(part);
       };
       if (passesFilters(request, matches)) json.raw(inspectVolume(engine, each.first));
     }

@@ -19,7 +19,7 @@ int64_t nowMs() {
 }  // namespace
 
 bool Container::uses(const std::string& volume) const {
-  return std::ranges::count(mounts, volume, &Mount::source) > 0;
+  return std::ranges::contains(mounts, volume, &Mount::source);
 }
 
 Container& FakeEngine::container(const std::string& reference) {
@@ -31,7 +31,7 @@ Container& FakeEngine::container(const std::string& reference) {
 }
 
 Container& FakeEngine::create(const std::string& name, const std::string& spec) {
-  if (std::ranges::count(containers, name, &Container::name) > 0)
+  if (std::ranges::contains(containers, name, &Container::name))
     throw base::ApiError(409, "Conflict. The container name \"/" + name + "\" is already in use");
   const rapidjson::Document json = base::parseJson(spec);
   const rapidjson::Value& config = base::child(json, "HostConfig");
@@ -155,7 +155,7 @@ Process::Mounts FakeEngine::mountsOf(const Container& container) const {
 void FakeEngine::removeIdleWorkers() {
   for (auto next = containers.begin(); next != containers.end();) {
     Container& each = *next++;
-    if (std::ranges::count(processes, each.id, &Process::container) > 0) each.usedAtMs = nowMs();
+    if (std::ranges::contains(processes, each.id, &Process::container)) each.usedAtMs = nowMs();
     if (each.autoRemoves && each.isActive() && nowMs() > each.usedAtMs + idleWorkerLimitMs)
       remove(each);
   }

@@ -25,7 +25,7 @@ std::string resticOption(const Process& process, const std::string& name) {
 }
 
 bool isArgument(const Process& process, const SavedSnapshot& snapshot) {
-  return std::ranges::count(process.program, snapshot.resticId) > 0;
+  return std::ranges::contains(process.program, snapshot.resticId);
 }
 
 std::string newResticId(World& world) {
@@ -65,7 +65,7 @@ uint64_t resticCopy(Process& process, SavedSnapshots& snapshots) {
   if (!source.repository) return resticFoundNoRepository;
   for (const SavedSnapshot& each : *source.repository) {
     if (isArgument(process, each) &&
-        std::ranges::count(snapshots, each.tags, &SavedSnapshot::tags) == 0)
+        !std::ranges::contains(snapshots, each.tags, &SavedSnapshot::tags))
       snapshots.push_back({newResticId(process.world), each.tags, each.files});
   }
   return 0;
@@ -99,7 +99,7 @@ base::Task<uint64_t> runResticCommand(Process& process, std::string path) {
     co_await process.print(listedSnapshots(snapshots));
   } else if (command == "forget") {
     std::erase_if(snapshots, [&](const SavedSnapshot& each) { return isArgument(process, each); });
-  } else if (std::ranges::count(withoutEffect, command) == 0) {
+  } else if (!std::ranges::contains(withoutEffect, command)) {
     throw std::logic_error("the fake restic lacks the command " + command);
   }
   co_return 0;

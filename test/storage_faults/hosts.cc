@@ -109,7 +109,7 @@ void Host::traceLog() {
   daemon_->tracedLog += ::pread(file, text.data(), text.size(), daemon_->tracedLog);
   std::istringstream lines(text);
   for (std::string line; std::getline(lines, line);)
-    if (line.find(" request id=") == std::string::npos)
+    if (!line.contains(" request id="))
       engine.world.trace(name + ": LOG" + line.substr(line.find(' ')));
 }
 

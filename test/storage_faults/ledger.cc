@@ -176,7 +176,7 @@ std::string Ledger::unsavedData() const {
 
 bool Ledger::isWritten(const std::string& volume) const {
   return std::ranges::any_of(running_, [&](const auto& each) {
-    return std::ranges::count(each.second.volumes, volume) > 0;
+    return std::ranges::contains(each.second.volumes, volume);
   });
 }
 
@@ -196,7 +196,7 @@ void Ledger::checkSnapshot(const std::string& id,
     }
     for (const auto& [name, write] : copies) {
       const auto& [first, firstWrite] = *copies.find(volumes.front());
-      const bool isTorn = std::ranges::count(volumes, name) > 0
+      const bool isTorn = std::ranges::contains(volumes, name)
                               ? write != firstWrite
                               : writers.size() > 1 && isWritten(name) &&
                                     volumes_[name].history.isOverwrittenBefore(write, firstWrite);

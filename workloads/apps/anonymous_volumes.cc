@@ -126,7 +126,7 @@ base::Task<> warnOfAnonymousVolumes(Site site, const Stacks& stacks, const Stack
     const std::vector<AnonymousVolume> volumes =
         co_await anonymousVolumesOf(site, stacks.service(change.name), false);
     for (const AnonymousVolume& each : volumes) {
-      if (text.find(each.name) != std::string::npos) continue;
+      if (text.contains(each.name)) continue;
       std::string message = each.describe(change.name);
       message += isGone ? ", which is deleted with its task" : ", which its next task does not get";
       message += each.hasDatabase ? anonymousDatabaseRemedy : anonymousVolumeRemedy;

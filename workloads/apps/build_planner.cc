@@ -102,7 +102,7 @@ base::Task<std::map<std::string, std::string>> BuildPlanner::readDockerfiles(Git
                                                                              const BakeFile& file) {
   std::vector<std::string> paths;
   for (const BakeFile::Target& target : file.targets) {
-    if (target.dockerfile.empty() || std::ranges::count(paths, target.dockerfile) > 0) continue;
+    if (target.dockerfile.empty() || std::ranges::contains(paths, target.dockerfile)) continue;
     const auto entry = commit.entries().find(target.dockerfile);
     if (entry == commit.entries().end() || entry->second.size > maxDockerfileBytes)
       throw base::ApiError(400, "service " + target.service + ": the repository has no file " +

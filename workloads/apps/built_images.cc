@@ -49,7 +49,7 @@ base::Task<BuiltImage> BuiltImages::name(cluster::Node node, Result result) {
   if (content.empty())
     throw base::ApiError(503, "cannot inspect image " + result.tag + ": " + built.why());
   std::string id = plainText(JsonEdit(built.body)["Id"]);
-  const bool isKnown = std::ranges::count(result.ids, id) > 0;
+  const bool isKnown = std::ranges::contains(result.ids, id);
   const bool needsTrust = result.isAdmins && c.restrictions.hasDeployers;
   if (needsTrust && !isKnown && !result.ids.empty())
     throw base::ApiError(409, "the tag " + result.tag + " was moved after the build; deploy again");
@@ -125,7 +125,7 @@ base::Task<> BuiltImages::secure(std::string image, std::string name) {
   std::vector<cluster::Node> others;
   base::Scope copying(base::tellFaults(site_.context.log, "built images"));
   for (const cluster::Node& node : byFreeSpace(site_.context.nodes.nodes())) {
-    if (!node.up || std::ranges::count(holders.up, node.id, &cluster::Node::id) > 0) continue;
+    if (!node.up || std::ranges::contains(holders.up, node.id, &cluster::Node::id)) continue;
     if (busy.contains(std::string(node.id.text()))) {
       copying.spawn(copy(image, source, node, error, copies));
     } else {
@@ -147,7 +147,7 @@ base::Task<> BuiltImages::restoreSecondCopy(std::string image) {
   const catalog::Locator::Holders holders = co_await holdersOf(image);
   std::vector<cluster::Node> targets = byFreeSpace(site_.context.nodes.nodes());
   std::erase_if(targets, [&holders](const cluster::Node& node) {
-    return !node.up || std::ranges::count(holders.up, node.id, &cluster::Node::id) > 0;
+    return !node.up || std::ranges::contains(holders.up, node.id, &cluster::Node::id);
   });
   if (holders.up.size() != 1 || targets.empty()) co_return;
   const cluster::Node source = holders.up.front();
@@ -177,7 +177,7 @@ base::Task<bool> BuiltImages::copyToNodeWithRoom(std::string image) {
   std::vector<cluster::Node> targets = byFreeSpace(site_.context.nodes.nodes());
   std::erase_if(targets, [&](const cluster::Node& node) {
     return !node.up || !spaceOf(node).hasRoomFor(size) ||
-           std::ranges::count(holders.up, node.id, &cluster::Node::id) > 0;
+           std::ranges::contains(holders.up, node.id, &cluster::Node::id);
   });
   // One further copy frees nothing, unless it is the second on a disk that is not full.
   if (std::ssize(targets) + std::ranges::count_if(holders.up, isNotFull) < 2) co_return false;

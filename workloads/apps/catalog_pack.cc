@@ -130,7 +130,7 @@ CatalogPack::Shared CatalogPack::open(const std::string& path) {
   do {
     piece = readPackBytes(pack->file_.get(), start.size(), size_t{64} * 1024);
     start += piece;
-  } while (!piece.empty() && piece.find('\n') == piece.npos);
+  } while (!piece.empty() && !piece.contains('\n'));
   return pack->readIndex(start, static_cast<size_t>(status.st_size)) ? pack : nullptr;
 }
 

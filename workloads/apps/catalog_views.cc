@@ -31,7 +31,7 @@ bool matchesTemplateSearch(const CatalogPack::Summary& summary, std::string_view
                                          summary.category + " " + summary.description);
   while (!words.empty()) {
     const std::string_view word = words.substr(0, words.find(' '));
-    if (text.find(word) == text.npos) return false;
+    if (!text.contains(word)) return false;
     words.remove_prefix(std::min(word.size() + 1, words.size()));
   }
   return true;

@@ -173,7 +173,7 @@ void Catalogs::checkNew(const std::string& name) const {
                          R"(the name of a catalog must have at most 63 letters, digits and "_.-", )"
                          "and start with a letter or digit");
   const std::vector<CatalogObject> catalogs = all();
-  if (std::ranges::count(catalogs, name, &CatalogObject::name) > 0)
+  if (std::ranges::contains(catalogs, name, &CatalogObject::name))
     throw base::ApiError(409, "catalog " + name + " already exists");
   if (catalogs.size() >= maxCatalogs)
     throw base::ApiError(400, "the cluster has reached the limit of " +

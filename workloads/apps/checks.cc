@@ -112,7 +112,7 @@ void Checks::checkExternalVolumes(const std::string& text, const services::Servi
     const std::string name(base::text(mount, "Source"));
     const bool isExternal = base::text(mount, "Type") == "volume" && !name.empty() &&
                             at(mount, "VolumeOptions.Labels").IsNull();
-    if (!isExternal || name.find("{{") != std::string::npos || mounted.contains(name) ||
+    if (!isExternal || name.contains("{{") || mounted.contains(name) ||
         !site_.context.objects.holders(docker::ObjectKind::volume, name).empty())
       continue;
     const services::VolumeHomes::Home home = site_.services.volumeHomes.find(name, nullptr, {});
@@ -120,7 +120,7 @@ void Checks::checkExternalVolumes(const std::string& text, const services::Servi
     const std::string why = "the external volume " + name +
                             " does not exist; correct its name, create it with \"docker volume "
                             "create\", or deploy with --force to start with an empty one";
-    if (std::ranges::count(plan.needsForce, why) == 0) plan.needsForce.push_back(why);
+    if (!std::ranges::contains(plan.needsForce, why)) plan.needsForce.push_back(why);
   }
 }
 
@@ -216,8 +216,7 @@ base::Task<> Checks::check(const StackSpecs& wanted, const StackSpecs& live, boo
         if (const std::string why = whyUnplaced(service, false); !why.empty())
           throw base::ApiError(400, "it could not start after service " + stopped->name +
                                         " is removed: " + why + "; correct its placement");
-        if (change.createsObject() &&
-            change.unplaced.find(services::insufficientResources) != std::string::npos)
+        if (change.createsObject() && change.unplaced.contains(services::insufficientResources))
           plan.needsForce.push_back("service " + change.name + " has no room beside service " +
                                     stopped->name + ", which would be removed first; check its " +
                                     "reservations, or deploy with --force");
@@ -227,7 +226,7 @@ base::Task<> Checks::check(const StackSpecs& wanted, const StackSpecs& live, boo
         const std::string why = "it could not start after taking a port from service " + holder +
                                 ": " + change.unplaced + "; correct its placement";
         if (!whyUnplaced(service, false).empty()) throw base::ApiError(400, why);
-        if (change.unplaced.find(services::insufficientResources) != std::string::npos)
+        if (change.unplaced.contains(services::insufficientResources))
           plan.needsForce.push_back("service " + change.name + ": " + why +
                                     ", or deploy with --force");
       }

@@ -354,7 +354,7 @@ base::Task<> ContentCopies::collect(std::string stack, Names trees, Names checke
   for (const auto& [volume, tree] : files.merged()) {
     const auto nodes = site_.context.objects.holders(docker::ObjectKind::volume, volume);
     // A later deploy compares the volume with this tree, also after the stack was removed.
-    const bool exists = std::ranges::count(nodes, site_.context.nodes.self()) > 0;
+    const bool exists = std::ranges::contains(nodes, site_.context.nodes.self());
     if (exists || !trees.empty()) merged.insert(tree);
     if (!exists && trees.empty()) removedVolumes.insert(volume);
   }

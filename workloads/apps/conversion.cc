@@ -50,8 +50,7 @@ void requireSameImage(const catalog::Locator& locator, const ProjectContainer& c
   const auto isSame = [&](const std::string& id) {
     return id == container.imageId || locator.isSameImage(id, container.imageId);
   };
-  if (name.find('@') != name.npos || std::ranges::any_of(locator.recordedImages(name), isSame))
-    return;
+  if (name.contains('@') || std::ranges::any_of(locator.recordedImages(name), isSame)) return;
   throw base::ApiError(409, name + " is no longer the image that service " + container.service +
                                 " runs; update the project with \"docker compose up -d\" first");
 }
@@ -82,7 +81,7 @@ base::Task<> requireUnsharedNetwork(catalog::Context& c, std::string name,
     if (reply.status == 0) throw base::ApiError(503, reply.why());
     const JsonEdit network(reply.body);
     for (const auto& [id, endpoint] : membersOf(network["Containers"])) {
-      if (std::ranges::count(own, id, &ProjectContainer::id) > 0) continue;
+      if (std::ranges::contains(own, id, &ProjectContainer::id)) continue;
       throw base::ApiError(409, ("the stack has to replace the network " + name)
                                     .append(", but container ")
                                     .append(base::text(*endpoint, "Name"))

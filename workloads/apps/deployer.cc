@@ -86,7 +86,7 @@ std::optional<Deployer::Step> Deployer::stepWhileConverging(const Stack& stack) 
   // The watch would otherwise undo a good image because of another service that is failing.
   if (const Revision& now = stack.current(); now.author == imageWatchAuthor && !now.changed.empty())
     std::erase_if(progress, [&now](const ServiceProgress& each) {
-      return std::ranges::count(now.changed, each.name) == 0;
+      return !std::ranges::contains(now.changed, each.name);
     });
   for (const ServiceProgress& each : progress) {
     if (each.state == ServiceProgress::State::ready) lastReady[each.name] = base::wallTime();
@@ -94,7 +94,7 @@ std::optional<Deployer::Step> Deployer::stepWhileConverging(const Stack& stack) 
   const Verdict verdict = verdictOf(progress);
   const auto lacksResources = [](const ServiceProgress& each) {
     return each.state == ServiceProgress::State::blocked &&
-           each.message.find(services::insufficientResources) != std::string::npos;
+           each.message.contains(services::insufficientResources);
   };
   const bool isRelieved =
       verdict.isFinal || (freesResources && std::ranges::any_of(progress, lacksResources));

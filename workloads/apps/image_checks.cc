@@ -26,7 +26,7 @@ constexpr const char* imageIdLabel = "io.drover.service.image-id";
 void pinImage(JsonEdit& spec, const std::string& distribution) {
   const JsonEdit found(distribution);
   const std::string image = plainText(spec[imagePath]);
-  if (image.find('@') == image.npos)
+  if (!image.contains('@'))
     spec.setText(imagePath, image + "@" + plainText(found["Descriptor.digest"]));
   if (!spec[platformsPath].IsNull()) return;
   for (const Json& each : base::elements(found["Platforms"])) {
@@ -74,7 +74,7 @@ bool isInCluster(const catalog::Locator& locator, const std::string& image) {
 
 std::string pinOfRunningImage(const Site& site, const services::Service& service) {
   const std::string tag = plainText(JsonEdit(service.spec)[imagePath]);
-  if (tag.find('@') != tag.npos) return {};
+  if (tag.contains('@')) return {};
   for (const auto& [id, task] : site.services.directory.tasksOf(service.id)) {
     const catalog::ContainerIndex::Entry* entry = site.context.index.find(task.container).entry;
     if (!entry || !isLive(task)) continue;
@@ -94,7 +94,7 @@ base::Task<> fetchOnNodes(Site site, std::set<std::string> nodeIds, std::string 
   for (const cluster::Node& node : nodes) {
     const catalog::Locator::Holders holders =
         co_await site.context.locator.holders(catalog::Kind::image, base::encodeQueryValue(image));
-    if (std::ranges::count(holders.up, node.id, &cluster::Node::id) > 0) continue;
+    if (std::ranges::contains(holders.up, node.id, &cluster::Node::id)) continue;
     const base::Status fetched = co_await site.services.tasks.fetchImage(image, node, auth);
     if (!fetched.ok())
       throw base::ApiError(503, "node " + node.name + " cannot pull it: " + fetched.why());
@@ -124,7 +124,7 @@ bool Checks::runsOtherImage(const std::string& name, const std::string& imageId)
 void Checks::markRebuiltImage(const std::string& name, const JsonEdit& running, JsonEdit& spec,
                               ResolveImages mode) const {
   const std::string image = plainText(spec[imagePath]);
-  if (image.find('@') != image.npos) return;
+  if (image.contains('@')) return;
   const catalog::Locator& locator = site_.context.locator;
   const std::string current = mode == ResolveImages::changed ? "" : locator.meaning(image);
   std::string marked = markedImageOf(running);
@@ -190,17 +190,15 @@ base::Task<> Checks::resolveImages(const Stack& stack, const DeployRequest& requ
     if (lookup != lookups.end() && lookup->second.done && !isHeld) {
       pinImage(spec, lookup->second.body);
       // The plan shows only that a digest is added.
-      if (plainText(running[imagePath]) == image && image.find('@') == image.npos &&
+      if (plainText(running[imagePath]) == image && !image.contains('@') &&
           runsOtherDigest(site_, stacks_.service(name), plainText(spec[imagePath])))
         plan.warnings.push_back(
             ("service " + name).append(" gets the registry's image ").append(image) +
             " in place of the one that it runs, which may be a local build");
-      if (image.find('@') == image.npos)
-        resolved.emplace(plainText(spec[imagePath]), stack.authFor(image));
+      if (!image.contains('@')) resolved.emplace(plainText(spec[imagePath]), stack.authFor(image));
     } else if (!running[imagePath].IsNull()) {
       spec.set(imagePath, running[imagePath]);
-      if (image.find('@') == image.npos)
-        kept.emplace(plainText(spec[imagePath]), stack.authFor(image));
+      if (!image.contains('@')) kept.emplace(plainText(spec[imagePath]), stack.authFor(image));
       if (spec[platformsPath].IsNull() && running[platformsPath].IsArray())
         spec.set(platformsPath, running[platformsPath]);
     }
@@ -239,7 +237,7 @@ void Checks::warnOfReplacedImage(const std::string& name, const std::string& run
   const JsonEdit before(running), after(wanted);
   const std::string image = plainText(after[imagePath]), marked = markedImageOf(after);
   // Neither a digest nor a mark holds the image, so no field of the plan shows its change.
-  if (marked.empty() && image.find('@') == image.npos && image == plainText(before[imagePath])) {
+  if (marked.empty() && !image.contains('@') && image == plainText(before[imagePath])) {
     const std::string current = site_.context.locator.meaning(image);
     if (!current.empty() && runsOtherImage(name, current))
       plan.warnings.push_back(

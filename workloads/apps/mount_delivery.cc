@@ -26,7 +26,7 @@ std::vector<std::string> escapedWords(std::vector<std::string> paths) {
 void addUnescaped(std::vector<std::string>& paths, const Json& json, const char* member) {
   for (const std::string& each : base::texts(json, member)) {
     std::string path = docker::unescapeWord(each).value_or(each);
-    if (std::ranges::count(paths, path) == 0) paths.push_back(std::move(path));
+    if (!std::ranges::contains(paths, path)) paths.push_back(std::move(path));
   }
 }
 
@@ -184,7 +184,7 @@ base::Task<MergeReport> MountDelivery::examine(std::string stack, MergeJob job) 
   const services::VolumeHomes::Home home = site_.services.volumeHomes.find(job.volume, nullptr, {});
   MergeReport report;
   for (const cluster::Node& node : site_.context.nodes.nodes()) {
-    if (std::ranges::count(holders, node.id) == 0) continue;
+    if (!std::ranges::contains(holders, node.id)) continue;
     // The former home of a volume that has failed over has only an outdated copy.
     if (home.isManaged && home.node != node.id.text()) continue;
     if (!node.up) throw base::ApiError(503, "node " + node.name + " is down");
@@ -215,7 +215,7 @@ base::Task<std::string> MountDelivery::mergeHere(std::string request) {
   job.isRollback = json["rollback"].IsTrue();
   job.keepLive = base::texts(json.json(), "keepLive");
   job.removes = base::texts(json.json(), "removes");
-  if (!job.volume.starts_with(stack + "_dir-") || job.volume.find('/') != job.volume.npos)
+  if (!job.volume.starts_with(stack + "_dir-") || job.volume.contains('/'))
     throw base::ApiError(400, "volume " + job.volume + " is not a directory of stack " + stack);
   if (!job.writable.empty()) {
     const std::optional<services::UserIds> ids = co_await runner_.userOf(container);

@@ -40,8 +40,8 @@ bool replacesContent(const MountedPath& path, const StackSpecs& live, const Stor
              base::text(mount, "Target") == each.second;
     };
     return std::ranges::any_of(base::elements(container, "Mounts"), isContent) ||
-           std::ranges::count(services::filesOf(container), each.second,
-                              &services::TaskFile::target) > 0;
+           std::ranges::contains(services::filesOf(container), each.second,
+                                 &services::TaskFile::target);
   });
 }
 
@@ -357,7 +357,7 @@ base::Task<> MountPlanner::checkVolume(const DeployRequest& request, MergeJob jo
         "cannot compare the local files with volume " + job.volume + ": " + doubt +
         "; try again, or give --force to keep each file that the application has changed");
   for (const LostPath& each : lost) {
-    if (!doubt.empty() || std::ranges::count(report.withData, each.path) > 0)
+    if (!doubt.empty() || std::ranges::contains(report.withData, each.path))
       draft.plan.needsForce.push_back(whyLost(each, doubt));
   }
   if (!report.removed.empty())

@@ -17,8 +17,7 @@ void checkLoadBalancers(const Site& site, const Change& change, Plan& plan) {
     std::string warning = "node " + node.name +
                           " is down; if its host still runs, its load balancer keeps the previous "
                           "routes and passwords until its droverd is back";
-    if (std::ranges::count(plan.warnings, warning) == 0)
-      plan.warnings.push_back(std::move(warning));
+    if (!std::ranges::contains(plan.warnings, warning)) plan.warnings.push_back(std::move(warning));
   }
 }
 

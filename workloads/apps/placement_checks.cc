@@ -112,7 +112,7 @@ services::VolumeHomes::Home Checks::checkVolumeNodes(const services::Service& se
     if (!scheduler_.managedVolume(volume) &&
         site_.context.objects.holders(docker::ObjectKind::volume, volume).size() > 1)
       continue;
-    if (!fitsOneNode(service.asked) && std::ranges::count(service.asked.dataVolumes, volume) > 0)
+    if (!fitsOneNode(service.asked) && std::ranges::contains(service.asked.dataVolumes, volume))
       throw base::ApiError(400,
                            "its replicas need several nodes, but share the one volume " + volume +
                                "; add :ro to every mount of that directory, or use a named volume");
@@ -180,7 +180,7 @@ std::string Checks::whyNoSuccessor(const services::Service& service,
 void Checks::checkSuccessor(const services::Service& service, const services::Service& running,
                             const services::VolumeHomes::Home& volumes, Plan& plan) {
   const auto closed = std::ranges::find_if(running.asked.ports, [&service](const auto& each) {
-    return !each.onHost && std::ranges::count(service.asked.ports, each) == 0;
+    return !each.onHost && !std::ranges::contains(service.asked.ports, each);
   });
   const bool closesPort =
       closed != running.asked.ports.end() && service.revision != running.revision;

@@ -39,7 +39,7 @@ std::string whyPeerIsUnknown(const Site& site, const StackSpecs& wanted, const s
   if (!entry.name) return {};
   if (entry.peer == Peer::container && !site.context.index.find(*entry.name).entry)
     return "no container has this name; for a service of the stack, write service=NAME";
-  if (entry.peer != Peer::service || entry.name->find('.') != std::string::npos) return {};
+  if (entry.peer != Peer::service || entry.name->contains('.')) return {};
   const auto named = wanted.services.find(stack + "_" + *entry.name);
   if (named == wanted.services.end()) return "the stack has no such service";
   const auto given = containerLabelsOf(named->second);

@@ -84,8 +84,8 @@ std::vector<PortState> PortProbes::statesOf(const services::Service& service) {
   std::vector<PortState> states;
   for (const Listener& each : listenersOf(service)) {
     PortState& state = states.emplace_back(PortState{each.port.published, each.port.target});
-    state.isAssigned = std::ranges::count(service.asked.ports, each.port.published,
-                                          &services::ServicePort::published) == 0;
+    state.isAssigned = !std::ranges::contains(service.asked.ports, each.port.published,
+                                              &services::ServicePort::published);
     if (ports_.isTaken(each.port.published)) state.takenOn = ownName();
     if (each.isOverdue) state.probe = PortState::Probe::closed;
     if (each.target.port == 0) continue;

@@ -39,7 +39,7 @@ std::set<std::string> hostsOfOthers(const Site& site, const std::string& stack) 
 void requireOwnBackends(const std::string& subject, const labels::Routes& own) {
   for (const labels::Router& router : own.routers) {
     if (router.service != "noop@internal" &&
-        std::ranges::count(own.services, router.service, &labels::RoutedService::name) == 0)
+        !std::ranges::contains(own.services, router.service, &labels::RoutedService::name))
       refuseInPreview(subject, "send the route " + router.name + " to the Traefik service " +
                                    router.service + ", which its own labels do not define");
   }
@@ -50,7 +50,7 @@ void requireOwnBackends(const std::string& subject, const labels::Routes& own) {
 // Any other host might be one that production serves with a wildcard or without a host rule.
 bool isHostForPreviews(const std::string& host, const Draft& draft) {
   const std::string& stack = draft.stack.name;
-  return host.find(stack.substr(stack.rfind('-') + 1)) != host.npos ||
+  return host.contains(stack.substr(stack.rfind('-') + 1)) ||
          std::ranges::any_of(draft.content.source.variables, [&host](const auto& each) {
            return base::lowered(each.second) == host;
          });
@@ -69,7 +69,7 @@ std::set<std::string> requireOwnRoutes(const std::string& subject, const labels:
     }
     for (const labels::Condition& each : router.any) {
       const std::string host = ingress::exactHost(each);
-      if (host.empty() || host.find(',') != host.npos)
+      if (host.empty() || host.contains(','))
         refuseInPreview(subject, "have the route " + router.name + " without an exact host");
       if (taken.contains(host))
         throw base::ApiError(

@@ -215,7 +215,7 @@ bool Previews::isOwnStack(const PreviewSet& set, const Preview& preview) const {
   if (!stack) return stacks_.services(name).empty() || preview.state == "removing";
   // The ID is recorded after the first deploy, whose revision is dropped in time.
   return stack->id == preview.stackId ||
-         std::ranges::count(stack->revisions, "preview of " + preview.ref, &Revision::message) > 0;
+         std::ranges::contains(stack->revisions, "preview of " + preview.ref, &Revision::message);
 }
 
 base::Task<> Previews::removeVolumes(std::string stack) {

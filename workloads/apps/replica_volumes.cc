@@ -24,8 +24,8 @@ services::TaskVolumes volumesOfFirstSlot(const services::VolumeHomes& homes,
 std::string singleUserOf(const std::string& volume, const services::VolumeHomes& homes,
                          const StackSpecs& wanted) {
   for (const auto& [name, spec] : wanted.services) {
-    if (spec.find(volume) != std::string::npos && wantsTasks(spec) &&
-        std::ranges::count(volumesOfFirstSlot(homes, startedService(spec)).single, volume) > 0)
+    if (spec.contains(volume) && wantsTasks(spec) &&
+        std::ranges::contains(volumesOfFirstSlot(homes, startedService(spec)).single, volume))
       return name;
   }
   return {};
@@ -53,8 +53,8 @@ void Checks::checkSplitVolumes(const services::Service& service, const services:
       std::ranges::find_first_of(volumes.single, service.asked.dataVolumes) != volumes.single.end();
   const auto check = [&](const std::string& volume) {
     const std::string subject = "the tasks of service " + service.asked.name;
-    const bool wasCopied = std::ranges::count(had.copied, volume) > 0,
-               wasSingle = std::ranges::count(had.single, volume) > 0;
+    const bool wasCopied = std::ranges::contains(had.copied, volume),
+               wasSingle = std::ranges::contains(had.single, volume);
     // A global service also runs on the node that has the data, as an agent for logs does.
     if ((wasCopied && !mayReachNewNodes) || (isGlobal(service.asked.mode) && !wasSingle)) return;
     const size_t copies = site_.context.objects.holders(docker::ObjectKind::volume, volume).size();
@@ -94,7 +94,7 @@ bool Checks::createsVolumesOn(const services::Service& service, const std::strin
   task.slot = 1;
   if (const std::string home = homes.bindHomeOf(service, task, volumes); !home.empty())
     return home == node;
-  return std::ranges::count(service.asked.dependsOn, first) > 0 ||
+  return std::ranges::contains(service.asked.dependsOn, first) ||
          std::ranges::none_of(site_.context.nodes.nodes(), [&](const cluster::Node& each) {
            const std::string id(each.id.text());
            return id != node && whyUnplaced(service, false, id).empty();

@@ -15,7 +15,7 @@ namespace {
 ingress::AllServed routedServices(const StackSpecs& specs) {
   ingress::AllServed all;
   for (const auto& [name, text] : specs.services) {
-    if (!labels::mayAskForRoutes(text) || text.find(labels::cloneLabel) != text.npos) continue;
+    if (!labels::mayAskForRoutes(text) || text.contains(labels::cloneLabel)) continue;
     ingress::Served& served = all[name];
     served.workload = name;
     served.standing = ingress::Served::Standing::ready;
@@ -41,7 +41,7 @@ std::set<std::string> rivalsWithin(const ingress::AllServed& all,
 
 std::string firstNew(const std::vector<std::string>& now, const std::vector<std::string>& before) {
   const auto found = std::ranges::find_if(
-      now, [&before](const std::string& each) { return std::ranges::count(before, each) == 0; });
+      now, [&before](const std::string& each) { return !std::ranges::contains(before, each); });
   return found == now.end() ? std::string() : *found;
 }
 
@@ -53,7 +53,7 @@ void addDefinitions(const labels::Routes& from, labels::Routes& to) {
 // Such a router gets its container's name as its host.
 bool hasNoRule(const labels::Router& router) {
   const std::string host = router.any.empty() ? "" : ingress::exactHost(router.any.front());
-  return !host.empty() && host.find('.') == std::string::npos;
+  return !host.empty() && !host.contains('.');
 }
 
 // One version of a service's routes, among those of its stack and of the other applications.
@@ -94,7 +94,7 @@ class RoutesInContext {
       isUsed = true;
     }
     return !isUsed && std::ranges::any_of(own.middlewares, [kind](const labels::Middleware& each) {
-      return std::ranges::count(each.steps, kind, &labels::Step::kind) > 0;
+      return std::ranges::contains(each.steps, kind, &labels::Step::kind);
     });
   }
 
@@ -133,8 +133,8 @@ std::string whatRouterLoses(const labels::Router& router, const RoutesInContext&
   if (const std::vector<std::string> why = after.whyNotServed(*successor); !why.empty())
     return lost + why.front();
   // Our own labels cannot be misspelled, and each of their routes has its own middleware.
-  const bool hasOurGuard = std::ranges::count(router.middlewares, router.name) > 0;
-  const bool isBlamed = !warning.empty() && warning.find(".tls") == std::string::npos;
+  const bool hasOurGuard = std::ranges::contains(router.middlewares, router.name);
+  const bool isBlamed = !warning.empty() && !warning.contains(".tls");
   const std::set<labels::Step::Kind> kept = after.guardsOf(*successor);
   const auto isLostByMistake = [&](labels::Step::Kind each) {
     return !kept.contains(each) && (isBlamed || (!hasOurGuard && after.hasIdleGuard(each)));
@@ -174,13 +174,12 @@ std::set<std::string> servicesSharedWith(const ingress::AllServed& stack,
     const labels::Routes& own = each.second.routes;
     for (const labels::Router& router : own.routers) {
       const auto isDefinedIn = [&router](const labels::Routes& routes) {
-        return std::ranges::count(routes.services, router.service, &labels::RoutedService::name) >
-               0;
+        return std::ranges::contains(routes.services, router.service, &labels::RoutedService::name);
       };
       // The service of a router whose name is taken gets a name of its own.
       const auto isRenamed = [&](const labels::Router& other) {
         return other.service == router.service &&
-               std::ranges::count(foreign.routers, other.name, &labels::Router::name) > 0;
+               std::ranges::contains(foreign.routers, other.name, &labels::Router::name);
       };
       if (isDefinedIn(own) && isDefinedIn(foreign) && std::ranges::none_of(own.routers, isRenamed))
         names.insert(router.service);

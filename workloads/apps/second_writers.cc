@@ -223,7 +223,7 @@ void checkHandovers(const ClusterContainers& containers, const StackSpecs& wante
         // If the update of the old service fails, its earlier version returns to the database.
         if (task.sources.at(source) && gainer.sources.at(source)) throw base::ApiError(409, why);
         why += ", or deploy with --force";
-        if (std::ranges::count(plan.needsForce, why) == 0) plan.needsForce.push_back(why);
+        if (!std::ranges::contains(plan.needsForce, why)) plan.needsForce.push_back(why);
       }
     }
   }

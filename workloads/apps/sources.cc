@@ -46,7 +46,7 @@ docker::ProjectSearch searchCommit(const GitCommit& commit, const GitLink& link,
   return {std::move(options), [&commit, &warnings = draft.plan.warnings](const std::string& path) {
             const std::string warning =
                 labels::shown(path) + " is ignored: it is a link that leaves the repository";
-            if (!commit.resolve(path) && std::ranges::count(warnings, warning) == 0)
+            if (!commit.resolve(path) && !std::ranges::contains(warnings, warning))
               warnings.push_back(warning);
             return filesThroughLinks(commit, path);
           }};

@@ -131,7 +131,7 @@ base::Task<> StackEdits::applyService(const Stack& stack, const LiveStack& live,
     const Change change = compareService(name, live.specs.services.at(name), wanted);
     const bool restarts = change.restarts || live.stale.contains(name);
     const bool runsAgain = !restarts && live.failed.contains(name) &&
-                           std::ranges::count(stack.current().changed, name) > 0;
+                           std::ranges::contains(stack.current().changed, name);
     if (change.action == Change::Action::none && !restarts && !runsAgain &&
         !running->status.isPaused()) {
       if (author == Author::admin && running->isRestricted(running->revision))
@@ -271,7 +271,7 @@ base::Task<> StackEdits::removeNetwork(std::string name, services::Rights rights
   if (!network) co_return;
   const std::string id = network->id;
   for (const auto& [serviceId, service] : site_.services.directory.services()) {
-    if (service.spec.find(id) != std::string::npos)
+    if (service.spec.contains(id))
       throw base::ApiError(409, "network " + name + " is in use by service " + service.asked.name);
   }
   // The tasks of removed services take some time to stop.
@@ -281,7 +281,7 @@ base::Task<> StackEdits::removeNetwork(std::string name, services::Rights rights
       for (const auto& each : site_.context.index.of(node.id)) {
         const catalog::ContainerFacts& facts = each.second->second;
         if (node.up && facts.running && orchestrator::isTask(facts.labels) &&
-            std::ranges::count(facts.endpoints, name, &catalog::Endpoint::network) > 0)
+            std::ranges::contains(facts.endpoints, name, &catalog::Endpoint::network))
           return true;
       }
     }

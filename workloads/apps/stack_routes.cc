@@ -13,7 +13,7 @@ constexpr size_t maxDeployBody = size_t{4} << 20, maxRollbackBody = 65'536;
 
 std::string_view stateOfStack(const Stack* stack, const std::vector<ServiceProgress>& services) {
   if (stack && stack->current().isUnderWay()) return "deploying";
-  if (std::ranges::count(services, ServiceProgress::State::stopped, &ServiceProgress::state) > 0)
+  if (std::ranges::contains(services, ServiceProgress::State::stopped, &ServiceProgress::state))
     return "stopped";
   if (!stack) return "unmanaged";
   const Revision::State state = stack->current().state;

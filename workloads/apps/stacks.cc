@@ -123,8 +123,7 @@ std::map<std::string, std::vector<const services::Service*>> Stacks::services(
     const std::string& name) const {
   std::map<std::string, std::vector<const services::Service*>> found;
   for (const auto& [id, service] : site_.services.directory.services()) {
-    if (service.spec.find(name.empty() ? stackLabel : '"' + name + '"') == std::string::npos)
-      continue;
+    if (!service.spec.contains(name.empty() ? stackLabel : '"' + name + '"')) continue;
     const std::string stack(base::text(JsonEdit(service.spec)["Labels"], stackLabel));
     if (!stack.empty() && (name.empty() || stack == name)) found[stack].push_back(&service);
   }
@@ -220,7 +219,7 @@ std::vector<ServiceProgress> Stacks::progress(const std::string& name,
   const Revision* revision = find(name) ? &find(name)->current() : nullptr;
   const bool hasChangedMiddlewares =
       revision && std::ranges::any_of(all, [revision](const services::Service* each) {
-        return std::ranges::count(revision->changed, each->asked.name) > 0 &&
+        return std::ranges::contains(revision->changed, each->asked.name) &&
                services::hasChangedLabels(*each, "traefik.http.middlewares.");
       });
   std::vector<ServiceProgress> progress;
@@ -228,7 +227,7 @@ std::vector<ServiceProgress> Stacks::progress(const std::string& name,
     Observation seen{services::Instant(revision ? revision->appliedAt : 0), base::wallTime()};
     seen.hasDeadline = revision && revision->state == Revision::State::converging;
     seen.isChanged = revision && revision->isUnderWay() &&
-                     std::ranges::count(revision->changed, service->asked.name) > 0;
+                     std::ranges::contains(revision->changed, service->asked.name);
     const Revision* before = revision ? find(name)->find(revision->number - 1) : nullptr;
     seen.followsFailure = before && before->state != Revision::State::deployed;
     seen.hasChangedMiddlewares = hasChangedMiddlewares;

@@ -22,7 +22,7 @@ std::vector<std::string> servicesFollowing(const std::string& pinned, const Stac
     const labels::Labels own(given.begin(), given.end());
     const std::string image = plainText(spec[serviceImagePath]);
     // A file that names a digest has it in this label too.
-    const bool asksForDigest = base::text(spec["Labels"], stackImageLabel).find('@') != image.npos;
+    const bool asksForDigest = base::text(spec["Labels"], stackImageLabel).contains('@');
     if (tagOf(image) == tagOf(pinned) && !asksForDigest && labels::imageWatchOf(own).count() > 0 &&
         !labels::notifiesOfImage(own))
       names.push_back(name);
@@ -36,7 +36,7 @@ void keepLiveImages(const Stacks& stacks, const std::vector<std::string>& update
                     StackSpecs& specs) {
   for (auto& [name, spec] : specs.services) {
     const services::Service* live = stacks.service(name);
-    if (!live || std::ranges::count(updated, name) > 0) continue;
+    if (!live || std::ranges::contains(updated, name)) continue;
     if (isUnfinished(live))
       throw base::ApiError(
           503, (services::isJob(live->asked.mode) ? "job " : "the update of service ") + name +

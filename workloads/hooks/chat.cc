@@ -27,8 +27,7 @@ std::string telegramChatOf(std::string_view url) {
 
 std::string flawOfChat(const Hook& hook) {
   const std::string_view url = hook.url;
-  if (hook.body == telegramBody &&
-      (url.find("/sendMessage?") == std::string_view::npos || telegramChatOf(url).empty()))
+  if (hook.body == telegramBody && (!url.contains("/sendMessage?") || telegramChatOf(url).empty()))
     return "the URL for telegram must be "
            "https://api.telegram.org/botTOKEN/sendMessage?chat_id=CHAT";
   const std::string_view path = url.substr(0, url.find('?'));

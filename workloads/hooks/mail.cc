@@ -21,7 +21,7 @@ constexpr size_t encodedWordBytes = 39, encodedLineBytes = 57;
 bool isMailAddress(std::string_view address) {
   auto consistsOf = [](std::string_view text, std::string_view others) {
     return !text.empty() && std::ranges::all_of(text, [&](char each) {
-      return std::isalnum(static_cast<unsigned char>(each)) || others.find(each) != others.npos;
+      return std::isalnum(static_cast<unsigned char>(each)) || others.contains(each);
     });
   };
   const size_t at = address.find('@');
@@ -41,7 +41,7 @@ std::string subjectLineOf(std::string_view text) {
 // Returns the line as the value of a header (RFC 2047).
 std::string headerValueOf(std::string_view line) {
   const bool isAscii = std::ranges::all_of(line, [](unsigned char each) { return each < 0x80; });
-  if (isAscii && line.find("=?") == line.npos) return std::string(line);
+  if (isAscii && !line.contains("=?")) return std::string(line);
   std::string words;
   while (!line.empty()) {
     const std::string_view part = base::textPrefix(line.substr(0, encodedWordBytes));

@@ -14,7 +14,7 @@ constexpr size_t maxTargetName = 64, maxTargetUrl = 2'048, maxTargetEvents = 32;
 
 bool isAlphanumericOr(std::string_view text, std::string_view others) {
   return !text.empty() && std::ranges::all_of(text, [&](char each) {
-    return std::isalnum(static_cast<unsigned char>(each)) || others.find(each) != others.npos;
+    return std::isalnum(static_cast<unsigned char>(each)) || others.contains(each);
   });
 }
 

@@ -57,7 +57,7 @@ base::Task<api::NotificationTarget> Targets::add(api::NewNotificationTarget requ
 
 base::Task<> Targets::create(Target target) {
   const std::vector<Target> all = sortedByName();
-  if (std::ranges::count(all, target.name, &Target::name) > 0)
+  if (std::ranges::contains(all, target.name, &Target::name))
     throw base::ApiError(409, "notification target " + target.name + " already exists");
   if (all.size() >= maxTargets)
     throw base::ApiError(400, "the cluster already has 32 notification targets; remove one first");

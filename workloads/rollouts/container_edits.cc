@@ -289,7 +289,7 @@ base::Task<> ContainerEdits::replace(Edit edit, Outcome& outcome) {
   // The pull errors of Engine 20.10 do not name the image.
   if (edit.imageId.empty()) why += " with image " + docker::CreateRequest(edit.spec).image();
   why += ": " + moved.why();
-  if (edit.imageId.empty() && moved.why().find("auth") != why.npos)
+  if (edit.imageId.empty() && moved.why().contains("auth"))
     why += "; store the registry's credentials with \"docker drover registry add\"";
   const catalog::ContainerIndex::Entry* old = c_.index.find(edit.container).entry;
   if (old && !successorOf(c_.index, *old)) why += "; the previous container is kept";

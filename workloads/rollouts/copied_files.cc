@@ -36,7 +36,7 @@ base::Task<> recordCopiedFiles(catalog::ObjectStore& store, labels::Labels own) 
 
 bool hasCopiedFiles(const catalog::ObjectStore& store, const labels::Labels& own) {
   const std::string versions = store.get(copiedFilesKind, keyOfService(own)).value_or("");
-  return versions.find(versionOfService(own)) != versions.npos;
+  return versions.contains(versionOfService(own));
 }
 
 }  // namespace rollouts

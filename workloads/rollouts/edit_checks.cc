@@ -21,7 +21,7 @@ constexpr auto optionalOfHostConfig = std::to_array<std::string_view>(
 std::string unknownMemberOf(const apps::Json& changes, const apps::Json& inspected,
                             std::span<const std::string_view> optional) {
   for (const auto& [name, value] : apps::membersOf(changes)) {
-    if (!base::member(inspected, name.c_str()) && std::ranges::count(optional, name) == 0)
+    if (!base::member(inspected, name.c_str()) && !std::ranges::contains(optional, name))
       return name;
   }
   return {};
@@ -80,7 +80,7 @@ std::string whyIneffective(const rapidjson::Value& changes, const api::MapChange
     return "a create request has no member " + name;
   const apps::JsonEdit present(spec);
   for (const auto& [port, value] : apps::membersOf(apps::at(changes, "HostConfig.PortBindings"))) {
-    if (port.find('/') == port.npos) return "write the port " + port + " with /tcp or /udp";
+    if (!port.contains('/')) return "write the port " + port + " with /tcp or /udp";
     if (value->IsNull() && !base::member(present["HostConfig.PortBindings"], port.c_str()))
       return "the container does not publish port " + port;
   }
@@ -90,7 +90,7 @@ std::string whyIneffective(const rapidjson::Value& changes, const api::MapChange
   }
   for (const auto& change : variables) {
     const std::string& name = change.first;
-    if (name.empty() || name.find('=') != name.npos)
+    if (name.empty() || name.contains('='))
       return "the name of a variable cannot be empty or contain =";
     const auto hasName = [&name](const std::string& each) { return each.starts_with(name + "="); };
     if (!change.second && std::ranges::none_of(base::texts(config, "Env"), hasName))
@@ -138,8 +138,7 @@ std::vector<std::string> detachedMountWarnings(const rapidjson::Value& container
   for (const apps::Json& mount : base::elements(container, "Mounts")) {
     const std::string target(base::text(mount, "Destination")), source = mountedSource(mount);
     // The engine shows a directory with its links resolved.
-    const bool stays =
-        source.starts_with('/') ? mounted.contains(target) : spec.find(source) != spec.npos;
+    const bool stays = source.starts_with('/') ? mounted.contains(target) : spec.contains(source);
     if (source.empty() || stays) continue;
     std::string& warning = warnings.emplace_back(source);
     warning.append(" is no longer mounted at ").append(target).append(", and keeps its data");

@@ -31,7 +31,7 @@ std::string foreignPlatform(std::string_view container, std::string_view image,
   std::string platform = platformOfManifest(container);
   if (platform.empty() && !docker::isIncompleteImage(image))
     platform = docker::imagePlatform(image);
-  const bool isKnown = !node.empty() && platform.find('/') != std::string::npos;
+  const bool isKnown = !node.empty() && platform.contains('/');
   return isKnown && withoutVariant(platform) != withoutVariant(node) ? platform : std::string();
 }
 

@@ -110,7 +110,7 @@ uint16_t missingPort(const UsedPorts& own, const UsedPorts& before, bool isStopp
       return isReplaced ? each.isOpen || isStopped : each.isOpen && each.number == port.number;
     };
     const bool isNewRoute = isStopped && port.use.starts_with("route ") &&
-                            std::ranges::count(before, port.use, &UsedPort::use) == 0;
+                            !std::ranges::contains(before, port.use, &UsedPort::use);
     if (!port.isOpen && (isNewRoute || std::ranges::any_of(before, hasServed))) return port.number;
   }
   const auto hasOpenPort = [](const UsedPorts& all) {
@@ -173,8 +173,8 @@ std::optional<labels::RouteMove> abandonedRoute(const std::string& before,
                                                 const std::string& after) {
   const std::optional<labels::RouteMove> move = labels::findRouteMove(before, after);
   const auto exposes = [](const std::string& spec, uint16_t port) {
-    return std::ranges::count(labels::routeSource(docker::CreateRequest(spec), "").tcpPorts, port) >
-           0;
+    return std::ranges::contains(labels::routeSource(docker::CreateRequest(spec), "").tcpPorts,
+                                 port);
   };
   return move && (exposes(after, move->from) || exposes(before, move->to)) ? move : std::nullopt;
 }
@@ -218,7 +218,7 @@ base::Task<Readiness> checkReadiness(catalog::Context& c, const ingress::Balance
     const catalog::NodeReply old = co_await c.nodeClient.inspect(here, predecessor.id);
     const std::optional<labels::RouteMove> move =
         abandonedRoute(catalog::specOf(predecessor.id, old.body).value_or("{}"), spec);
-    if (move && std::ranges::count(predecessor.openPorts, move->from) > 0)
+    if (move && std::ranges::contains(predecessor.openPorts, move->from))
       co_return Readiness{failed, move->text()};
   }
 
@@ -236,7 +236,7 @@ base::Task<Readiness> checkReadiness(catalog::Context& c, const ingress::Balance
         !base::isTrue(base::child(base::parseJson(earlier.body), "State"), "Running");
     UsedPorts before = usedPorts(predecessor.id, earlier.body);
     for (UsedPort& each : before)
-      each.isOpen = std::ranges::count(predecessor.openPorts, each.number) > 0;
+      each.isOpen = std::ranges::contains(predecessor.openPorts, each.number);
     if (!isStopped) before = co_await probePorts(c.loop, predecessor.id, earlier.body);
     const UsedPorts now = co_await probePorts(c.loop, container, found.body);
     const uint16_t port = missingPort(now, before, isStopped);

@@ -52,7 +52,7 @@ std::string Replacement::whyTied(const catalog::ContainerIndex::Entry& entry) co
   if (hasCopiedFiles(c_.store, catalog::labelMapOf(entry.second)))
     return "Compose has copied configs or secrets into it";
   for (const orchestrator::Unit& unit : orchestrator_.relocation.unitsOn(entry.second.owner)) {
-    if (std::ranges::count(unit, entry.first) > 0 && unit.back() != entry.first)
+    if (std::ranges::contains(unit, entry.first) && unit.back() != entry.first)
       return "other containers link to it, share its namespaces or volumes, or are its sidekicks";
   }
   return {};

@@ -32,7 +32,7 @@ std::string ambiguousNetworkOn(const NodeInfo& node, const labels::Policy& polic
                                const World& world, const Options& options) {
   for (const std::string& name : policy.networks) {
     const auto holders = world.find(labels::field::network, name);
-    const bool isHere = std::ranges::count(holders, node.slot, &ValueIndex::Count::node) > 0;
+    const bool isHere = std::ranges::contains(holders, node.slot, &ValueIndex::Count::node);
     if (isHere && (holders.size() > 1 || options.isOverlayNetwork(name))) return name;
   }
   return {};
@@ -74,7 +74,7 @@ bool keepsItsContainers(const NodeInfo& node) {
 std::string localNetworkOn(const NodeInfo& node, const labels::Policy& policy, const World& world) {
   for (const std::string& name : policy.networks) {
     const auto holders = world.find(labels::field::network, name);
-    if (std::ranges::count(holders, node.slot, &ValueIndex::Count::node) > 0) return name;
+    if (std::ranges::contains(holders, node.slot, &ValueIndex::Count::node)) return name;
   }
   return {};
 }

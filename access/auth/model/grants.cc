@@ -30,7 +30,7 @@ std::vector<std::string> sponsorsOf(const Directory& directory, const std::strin
   }
   std::vector<std::string> sponsors;
   const auto add = [&](const std::string& each) {
-    if (sponsors.size() < maxSponsors && std::ranges::count(sponsors, each) == 0)
+    if (sponsors.size() < maxSponsors && !std::ranges::contains(sponsors, each))
       sponsors.push_back(each);
   };
   for (const Binding* each : directory.bindingsOf(subject)) {

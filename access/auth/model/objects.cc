@@ -186,9 +186,9 @@ std::optional<Subject::Kind> parseSubjectKind(std::string_view name) {
 bool isName(std::string_view text) {
   constexpr std::string_view punctuation = "._-";
   auto isAllowed = [&](char c) {
-    return (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9') || punctuation.find(c) != text.npos;
+    return (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9') || punctuation.contains(c);
   };
-  return !text.empty() && text.size() <= 63 && punctuation.find(text[0]) == text.npos &&
+  return !text.empty() && text.size() <= 63 && !punctuation.contains(text[0]) &&
          std::ranges::all_of(text, isAllowed);
 }
 

@@ -105,7 +105,7 @@ const std::map<std::string, Classes> classes = {
 const allowlist::Rules fieldRules = test::devRules({"gpus", "device=/dev/fuse", "runtime=runsc"});
 
 bool hasWord(const std::string& words, const std::string& word) {
-  return (" " + words + " ").find(" " + word + " ") != std::string::npos;
+  return (" " + words + " ").contains(" " + word + " ");
 }
 
 // Follows a path of api_fields.txt.

@@ -54,7 +54,7 @@ Test(line, any_text_gives_one_bounded_line_of_valid_json) {
                                                someTime, std::string(63, 'n'));
     cr_expect_leq(line.size(), audit::maxLine);
     cr_expect(audit::parseLine(line).value().isWellFormed());
-    cr_expect(line.find('\n') == line.npos);
+    cr_expect(!line.contains('\n'));
     cr_expect(base::text(base::parseJson(line), "Target").ends_with("…"));
   }
 }

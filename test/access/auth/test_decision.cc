@@ -12,7 +12,7 @@ using test::Team;
 namespace {
 
 bool mentions(const Decision& decision, std::string_view words) {
-  return decision.refusal.find(words) != std::string::npos;
+  return decision.refusal.contains(words);
 }
 
 }  // namespace

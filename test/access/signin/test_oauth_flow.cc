@@ -9,8 +9,8 @@ Test(oauth_flow, the_code_challenge_is_that_of_rfc_7636_appendix_b) {
   flow.codeVerifier = "dBjftJeZ4CVP-mB92K27uhbUJU1p1r_wW1gFWFOEjXk";
   const std::string url = authorizationUrl({"https://id.test/a?p=1", "c", "openid", "s"}, flow);
   cr_expect(url.starts_with("https://id.test/a?p=1&"));
-  cr_expect(url.find("code_challenge=E9Melhoa2OwvFrEMTJguCHaoeK1t8URWbuGJSstw-cM&") != url.npos);
-  cr_expect(url.find(flow.codeVerifier) == url.npos);
+  cr_expect(url.contains("code_challenge=E9Melhoa2OwvFrEMTJguCHaoeK1t8URWbuGJSstw-cM&"));
+  cr_expect(!url.contains(flow.codeVerifier));
 }
 
 Test(oauth_flow, a_code_goes_only_to_the_ui_or_to_loopback) {

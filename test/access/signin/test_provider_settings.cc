@@ -36,8 +36,7 @@ Test(provider_settings, defaults_follow_the_flavor_and_the_url) {
   cr_expect(settingsOf("ldap", ldapFile)["user_filter"] == "(uid={user})");
   cr_expect(settingsOf("ldap", ldapFile + "user_filter: mail={user}")["user_filter"] ==
             "(mail={user})");
-  cr_expect(settingsOf("ldap", ldapFile + "flavor: AD")["user_filter"].find("sAMAccountName") !=
-            std::string::npos);
+  cr_expect(settingsOf("ldap", ldapFile + "flavor: AD")["user_filter"].contains("sAMAccountName"));
   cr_expect(signin::recheckIntervalOf(settingsOf("ldap", ldapFile)) == std::chrono::minutes(5));
   cr_expect(
       settingsOf("github", "url: https://git.test/\nclient_id: a\nclient_secret: b")["api_url"] ==
@@ -81,7 +80,7 @@ Test(provider_settings, refusals_name_the_key_and_no_secret) {
     } catch (const base::ApiError& error) {
       message = error.what();
     }
-    cr_expect(message.find(expected) != message.npos && message.find("hush") == message.npos,
-              "%s: %s", expected, message.c_str());
+    cr_expect(message.contains(expected) && !message.contains("hush"), "%s: %s", expected,
+              message.c_str());
   }
 }

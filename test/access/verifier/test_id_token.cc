@@ -42,7 +42,7 @@ Test(id_token, each_claim_is_checked) {
       {R"("sub": "")", "subject"},
   };
   for (const auto& [changes, expected] : rows)
-    cr_expect(refusalOf(changes).find(expected) != std::string::npos, "%s", changes);
+    cr_expect(refusalOf(changes).contains(expected), "%s", changes);
 }
 
 Test(id_token, the_name_is_never_an_unverified_email_address) {

@@ -191,8 +191,7 @@ Test(object_collection, a_snapshot_of_a_member_that_lacks_an_object_does_not_del
   ObjectStage stage(5, 1, collectingAt(1));
   // Site 3 takes part in the collections, but never receives the object.
   const auto hidesObject = [](const ObjectStage::Letter& letter) {
-    return letter.to != 3 ||
-           letter.message.SerializeAsString().find("precious") == std::string::npos;
+    return letter.to != 3 || !letter.message.SerializeAsString().contains("precious");
   };
   stage.passes = hidesObject;
   stage.makeDone(stage.create(0, "precious", "value"));

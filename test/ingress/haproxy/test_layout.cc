@@ -118,8 +118,7 @@ Test(route_tables, a_path_with_a_space_is_an_acl_with_both_spellings) {
   const std::vector<std::string> acls = aclsOf(plan.routes[0].router);
   cr_assert_not(acls.empty());
   for (const std::string& each : acls) {
-    cr_expect(each.find("'/x y") != each.npos && each.find("'/x%20y") != each.npos, "%s",
-              each.c_str());
+    cr_expect(each.contains("'/x y") && each.contains("'/x%20y"), "%s", each.c_str());
     cr_expect_neq(rows.find(aclId(each)), rows.npos, "%s", rows.c_str());
   }
   cr_expect_neq(rows.find("/%2fx%20y"), rows.npos, "%s", rows.c_str());

@@ -55,7 +55,7 @@ struct Site {
     };
     const auto matches = [&](const auto& each) { return std::ranges::all_of(each, passes); };
     for (const ingress::Route& route : plan().routes) {
-      if (std::ranges::count(route.entries, port, &ingress::Entry::port) > 0 &&
+      if (std::ranges::contains(route.entries, port, &ingress::Entry::port) &&
           std::ranges::any_of(route.router.any, matches))
         return route.problem.empty() ? demandsOf(route) : "503";
     }

@@ -31,7 +31,7 @@ Test(proxy_guards, only_the_middlewares_of_an_entry_point_count) {
 Test(proxy_guards, routes_stay_closed_until_each_guard_is_accepted) {
   const ingress::ProxyGuards guards =
       ingress::decodeProxyGuards(R"([{"Guard":"first","Accepted":true},{"Guard":"second"}])");
-  cr_expect(ingress::whyClosed(guards).find("apply second,") != std::string::npos);
+  cr_expect(ingress::whyClosed(guards).contains("apply second,"));
   cr_expect(ingress::decodeProxyGuards(ingress::encodeProxyGuards(guards)) == guards);
   cr_expect(ingress::whyClosed({{"first", true}}).empty());
   cr_expect(ingress::decodeProxyGuards("{").empty());

@@ -140,7 +140,7 @@ Test(route_access, a_members_weighted_service_does_not_lead_to_a_protected_conta
                              {"traefik.http.services.both.weighted.services[0].weight", "1"}}));
   cluster.add("front", Trust::admin, traefikRouter("front", "both"));
   cr_expect_eq(cluster.backends("mine"), "");
-  cr_expect(cluster.route("front").problem.find("labels of split") != std::string::npos);
+  cr_expect(cluster.route("front").problem.contains("labels of split"));
 }
 
 Test(route_access, a_member_does_not_answer_an_admins_forward_authentication) {

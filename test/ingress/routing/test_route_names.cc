@@ -372,7 +372,7 @@ Test(route_names, a_preview_gets_no_request_header_from_another_application) {
     return *own;
   };
   for (const char* each : {"key", "key@docker", "both", "key@q", "key@A", "token"})
-    cr_expect(previewRoute(each).problem.find("adds to requests") != std::string::npos, "%s", each);
+    cr_expect(previewRoute(each).problem.contains("adds to requests"), "%s", each);
   cr_expect(previewRoute("office").problem.empty());
   cr_expect(previewRoute("sso").problem.find("adds to requests") == std::string::npos);
 

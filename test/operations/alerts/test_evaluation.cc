@@ -128,8 +128,7 @@ Test(evaluation, the_alerts_of_a_node_are_suppressed_while_it_is_down_and_end_wi
   c.nodes[2].isUp = false;
   cr_expect_eq(c.run(100), "+node-down c;");
   const std::string shown = base::encodeJson(shownAlerts(c.ledger, {}, {"c"}));
-  cr_expect(shown.find("node-down") != std::string::npos &&
-            shown.find("disk") == std::string::npos);
+  cr_expect(shown.contains("node-down") && !shown.contains("disk"));
   c.nodes.pop_back();
   cr_expect_eq(c.run(11), "-node-down c;-disk c;");
 }

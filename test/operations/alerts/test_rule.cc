@@ -127,6 +127,6 @@ Test(rule, a_custom_rule_outlasts_a_later_built_in_one_of_its_name) {
   const Rules rules = decodeRules(stored);
   cr_expect_eq(encodeRules(rules), stored);
   const Rule rule = withBuiltIns(rules).at("container-unhealthy");
-  cr_expect(base::encodeJson(shownRule("container-unhealthy", rule)).find(R"("BuiltIn":false)") !=
-            std::string::npos);
+  cr_expect(
+      base::encodeJson(shownRule("container-unhealthy", rule)).contains(R"("BuiltIn":false)"));
 }

@@ -28,7 +28,7 @@ Test(spec, invalid_members_are_refused_with_their_cause) {
     } catch (const base::ApiError& refusal) {
       error = refusal.what();
     }
-    cr_expect(error.find(cause) != error.npos, "%s: %s", request.c_str(), error.c_str());
+    cr_expect(error.contains(cause), "%s: %s", request.c_str(), error.c_str());
   }
 }
 

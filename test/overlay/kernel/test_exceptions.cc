@@ -17,7 +17,7 @@ std::string iptablesChangesFor(const std::string& listed, int bits = 32) {
 }
 
 bool hasText(const std::string& text, const std::string& part) {
-  return text.find(part) != std::string::npos;
+  return text.contains(part);
 }
 
 std::string nftInput(const std::string& policy, const std::string& rules = "") {

@@ -35,7 +35,7 @@ struct SyncedSite : test::Site {
 };
 
 bool mentions(const std::string& error, std::string_view part) {
-  return error.find(part) != error.npos;
+  return error.contains(part);
 }
 
 using OutsideChange = void (*)(const std::string& tree);

@@ -10,8 +10,7 @@ Test(compose_errors, an_error_about_a_newer_feature_names_the_version) {
                     "unsupported env_file format \"raw\"; this node's Compose 2.26.1 is too old"));
   const std::string unknownKey =
       apps::withComposeVersion("(root) Additional property models is not allowed", "2.26.1");
-  cr_expect(unknownKey.find("accepts the file, then this node's Compose 2.26.1 is too old") !=
-            unknownKey.npos);
+  cr_expect(unknownKey.contains("accepts the file, then this node's Compose 2.26.1 is too old"));
   cr_expect(apps::withComposeVersion("no such service: a", "2.26.1") == "no such service: a");
 }
 

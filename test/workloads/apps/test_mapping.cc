@@ -55,6 +55,6 @@ Test(mapping, a_key_without_a_mapping_is_refused_by_name) {
     } catch (const base::ApiError& refused) {
       error = refused.what();
     }
-    cr_expect(error.find(message) != error.npos, "%s: %s", service, error.c_str());
+    cr_expect(error.contains(message), "%s: %s", service, error.c_str());
   }
 }

@@ -45,8 +45,7 @@ Test(plan, it_shows_no_value_that_may_be_a_password) {
   redaction.add(Source{{{".env", "DB_PASSWORD='Open-Sesame1\n"}}, {}, {}, {}, {}});
   const std::string json = base::encodeJson(shownPlan(plan, redaction));
   cr_expect(plan.changes.at(0).fields.size() == 7 && plan.changes.at(0).restarts);
-  cr_expect(json.find("esame") == json.npos && json.find(R"("Old":"a","New":"b")") != json.npos,
-            "%s", json.c_str());
+  cr_expect(!json.contains("esame") && json.contains(R"("Old":"a","New":"b")"), "%s", json.c_str());
 }
 
 Test(plan, only_a_manual_change_that_would_be_undone_blocks) {

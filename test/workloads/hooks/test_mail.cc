@@ -18,7 +18,7 @@ std::string mailConfigOf(const std::string& url, const std::string& text) {
 }
 
 bool hasOption(const std::string& config, const std::string& line) {
-  return ("\n" + config).find("\n" + line + "\n") != std::string::npos;
+  return ("\n" + config).contains("\n" + line + "\n");
 }
 
 }  // namespace
@@ -75,7 +75,7 @@ Test(mail, bad_targets_are_refused_without_a_word_of_their_url) {
     const auto target = requestedTarget(R"({"Name":"a",)" + members + "}");
     cr_expect_eq(target.status().code(), 400, "%s", members.c_str());
     cr_expect(target.why().starts_with(complaint), "%s: %s", members.c_str(), target.why().c_str());
-    cr_expect(target.why().find("secret") == std::string::npos, "%s", members.c_str());
+    cr_expect(!target.why().contains("secret"), "%s", members.c_str());
   }
 }
 

@@ -46,7 +46,7 @@ Test(target, bad_requests_are_refused_without_a_word_of_their_url) {
     const auto target = requestedTarget(request);
     cr_expect_eq(target.status().code(), 400, "%s", request.c_str());
     cr_expect(target.why().starts_with(complaint), "%s", request.c_str());
-    cr_expect(target.why().find("secret") == std::string::npos, "%s", request.c_str());
+    cr_expect(!target.why().contains("secret"), "%s", request.c_str());
   }
 }
 

@@ -90,5 +90,5 @@ Test(updated_spec, a_second_edit_keeps_the_anonymous_volume_that_the_first_has_n
       R"({"HostConfig":{"Mounts":[{"Type":"volume","Target":"/a","Source":")" + name + R"("}]}})",
       R"({"Mounts":[{"Type":"volume","Destination":"/a","Name":")" + name + R"("}]})", "{}",
       base::parseJson(R"({"HostConfig":{"Mounts":[]}})"), {}));
-  cr_expect(edited.text().find(name) != std::string::npos);
+  cr_expect(edited.text().contains(name));
 }

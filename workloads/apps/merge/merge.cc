@@ -290,9 +290,7 @@ class VolumeMerge {
   // A rollback, or an outdated checkout, must not undo a change that was copied from the volume.
   bool isStepBack(const std::string& path) const {
     const std::string mark = volume_.markOf(path);
-    const auto lists = [&](char sign) {
-      return mark.find(markFor(sign, &wanted_.at(path))) != std::string::npos;
-    };
+    const auto lists = [&](char sign) { return mark.contains(markFor(sign, &wanted_.at(path))); };
     return !mark.empty() && !lists('+') && (job_.isRollback || lists('-'));
   }
 

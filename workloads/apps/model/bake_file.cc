@@ -67,7 +67,7 @@ class TargetMapper {
 
   std::string pathOf(const std::string& directory, const std::string& given) {
     std::optional<std::string> path = docker::resolvePath(directory, given);
-    if (path && !given.starts_with('~') && given.find("://") == given.npos)
+    if (path && !given.starts_with('~') && !given.contains("://"))
       path = options_.resolve(*path);
     else
       path.reset();
@@ -92,7 +92,7 @@ class TargetMapper {
       json_.setText("context", remote(context));
       // Buildx would read a local file for any other form.
       const std::optional<std::string> path = docker::resolvePath("", given);
-      if (!path || given.find("://") != given.npos)
+      if (!path || given.contains("://"))
         build_.refuse("the dockerfile of a remote context must be a path within it");
       if (!path->empty() && target_.inlineDockerfile.empty()) json_.setText("dockerfile", *path);
       return;

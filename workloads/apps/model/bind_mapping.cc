@@ -182,7 +182,7 @@ class BindMapper {
     static const RE2 environment(R"(\.env(\.[^/]*)?/?$)");
     const bool isSecret = RE2::PartialMatch(target, environment) ||
                           RE2::PartialMatch(path, environment) ||
-                          content.find("PRIVATE KEY-----") != content.npos;
+                          content.contains("PRIVATE KEY-----");
     const DataNames& names = dataKinds[isSecret ? 0 : 1];
     JsonEdit data;
     data.setText("Name", name).setLabels("Labels", mapping_.labelsOf(Json()));

@@ -58,7 +58,7 @@ void BuildOutput::addLine(std::string line) {
   RE2::GlobalReplace(&line, escapeSequence, "");
   const bool isFirstSecret =
       !hasPrintedSecret_ && std::ranges::any_of(secrets_, [&line](const std::string& each) {
-        return line.find(each) != line.npos;
+        return line.contains(each);
       });
   if (isFirstSecret) {
     hasPrintedSecret_ = true;

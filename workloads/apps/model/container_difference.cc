@@ -16,7 +16,7 @@ namespace {
 
 // A service's spec escapes these, because it takes them for a template.
 bool hasTemplateBraces(const std::string& text) {
-  return text.find("{{") != text.npos;
+  return text.contains("{{");
 }
 
 std::string nameOfVariable(const std::string& entry) {
@@ -28,16 +28,15 @@ std::string differentVariable(const Json& task, const JsonEdit& container, const
                                  running = base::texts(container.json(), "Env"),
                                  defaults = base::texts(image["Config"], "Env");
   for (const std::string& each : wanted) {
-    if (each.find('=') != each.npos && !hasTemplateBraces(each) &&
-        std::ranges::count(running, each) == 0)
+    if (each.contains('=') && !hasTemplateBraces(each) && !std::ranges::contains(running, each))
       return "another value of the variable " + nameOfVariable(each);
   }
   if (image["Config"].IsNull()) return {};
   for (const std::string& each : running) {
     // Compose adds the proxies of the client's configuration.
-    const bool isOwn = each.find('=') != each.npos && std::ranges::count(defaults, each) == 0 &&
+    const bool isOwn = each.contains('=') && !std::ranges::contains(defaults, each) &&
                        !base::lowered(nameOfVariable(each)).ends_with("_proxy");
-    if (isOwn && !hasTemplateBraces(each) && std::ranges::count(wanted, each) == 0)
+    if (isOwn && !hasTemplateBraces(each) && !std::ranges::contains(wanted, each))
       return "no variable " + nameOfVariable(each);
   }
   return {};
@@ -139,8 +138,7 @@ std::string additionalPort(const JsonEdit& service, const docker::CreateRequest&
                       published = std::to_string(base::number(port, "PublishedPort"));
     const auto isSame = [&](const docker::PortBinding& each) {
       return each.port.substr(0, each.port.find('/')) == target &&
-             (published == "0" || each.hostPort == published ||
-              each.hostPort.find('-') != std::string::npos);
+             (published == "0" || each.hostPort == published || each.hostPort.contains('-'));
     };
     if (std::ranges::none_of(bound, isSame))
       return "the additional published port " + (published == "0" ? target : published);
@@ -156,9 +154,7 @@ std::string unpublishedPort(const JsonEdit& service, const docker::CreateRequest
       docker::CreateRequest(JsonEdit().set("HostConfig", host).text()).portBindings();
   for (const docker::PortBinding& each : container.portBindings()) {
     // The engine chooses a port that is empty, 0 or a range.
-    if (each.hostPort.empty() || each.hostPort == "0" ||
-        each.hostPort.find('-') != std::string::npos)
-      continue;
+    if (each.hostPort.empty() || each.hostPort == "0" || each.hostPort.contains('-')) continue;
     const bool isLoopback = docker::isLoopbackAddress(each.hostIp);
     const bool isEverywhere =
         each.hostIp.empty() || each.hostIp == "0.0.0.0" || each.hostIp == "::";
@@ -186,7 +182,7 @@ std::string missingMount(const Json& task, const docker::CreateRequest& containe
         docker::cleanSource(base::text(mount, "Source"));
   }
   for (const std::string& volume : volumes) {
-    if (std::ranges::count(sources, volume, &Labels::value_type::second) == 0)
+    if (!std::ranges::contains(sources, volume, &Labels::value_type::second))
       return "no mount of the volume " + volume;
   }
   // Compose passes secrets and configs as bind mounts.

@@ -23,7 +23,7 @@ bool definesServices(const std::string& path, const docker::ProjectSearch& searc
   const auto mountsIt = [&path](const std::string& bind) {
     return (path + "/").starts_with(bind + "/");
   };
-  return std::ranges::count(search.documents(), path) > 0 ||
+  return std::ranges::contains(search.documents(), path) ||
          std::ranges::none_of(search.binds(), mountsIt);
 }
 

@@ -56,8 +56,7 @@ class StackExporter {
   std::string declare(const char* kind, const std::string& name, JsonEdit entry, bool isExternal) {
     // A volume's name may be a template, which is not a valid key.
     std::string key = keyOf(name);
-    std::erase_if(
-        key, [](char each) { return std::string_view("{} \"").find(each) != std::string::npos; });
+    std::erase_if(key, [](char each) { return std::string_view("{} \"").contains(each); });
     if (isExternal) entry = JsonEdit(R"({"external":true})");
     if (isExternal || name != stack_ + "_" + key) entry.setText("name", name);
     if (name != stack_ + "_default" || !entry.json().ObjectEmpty())

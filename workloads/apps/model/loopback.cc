@@ -30,8 +30,8 @@ bool needsLoopbackPin(const JsonEdit& spec) {
   if (asked.mode != services::Mode::replicated || asked.replicas != 1 || !asked.constraints.empty())
     return false;
   // These labels ask for a task that changes its node with its volume.
-  if (spec.text().find("\"io.drover.failover.") != std::string::npos ||
-      spec.text().find("\"io.drover.volumes\"") != std::string::npos)
+  if (spec.text().contains("\"io.drover.failover.") ||
+      spec.text().contains("\"io.drover.volumes\""))
     return false;
   return !scheduler::isPlacedByRules(
       labels::decode(labels::Labels(given.begin(), given.end())).policy);

@@ -42,7 +42,7 @@ std::string unsetVariablesHint(const std::string& stack, const Source& source) {
     const std::string reference = std::string("${").append(name).append("}");
     const auto usesIt = [&reference](const auto& file) {
       return (file.first.ends_with(".yaml") || file.first.ends_with(".yml")) &&
-             file.second.find(reference) != std::string::npos;
+             file.second.contains(reference);
     };
     if (!search.valueOf(name) && std::ranges::any_of(source.files, usesIt))
       names.append(names.empty() ? "" : ", ").append(name);

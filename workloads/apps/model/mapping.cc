@@ -89,18 +89,18 @@ void warnOfSharedVolumes(MappedProject& mapped) {
         spec["Mode.Global"].IsObject() || base::number(spec["Mode.Replicated"], "Replicas") > 1;
     for (const Json& mount : base::elements(spec["TaskTemplate.ContainerSpec.Mounts"])) {
       const std::string volume(base::text(mount, "Source"));
-      if (base::text(mount, "Type") != "volume" || volume.empty() ||
-          volume.find("{{") != volume.npos || !at(mount, "VolumeOptions.DriverConfig").IsNull())
+      if (base::text(mount, "Type") != "volume" || volume.empty() || volume.contains("{{") ||
+          !at(mount, "VolumeOptions.DriverConfig").IsNull())
         continue;
       if (users[volume].empty() || users[volume].back() != name) users[volume].push_back(name);
       const bool isShared =
-          volume.find("_dir-") != volume.npos && spec["Mode.Replicated"].IsObject() &&
+          volume.contains("_dir-") && spec["Mode.Replicated"].IsObject() &&
           base::member(spec["TaskTemplate.ContainerSpec.Labels"], services::volumeTreesLabel);
       if (hasSeveral && !isShared) onEachNode.insert(volume);
     }
   }
   for (const std::string& each : onEachNode) {
-    if (users[each].size() > 1 || each.find("_dir-") != each.npos)
+    if (users[each].size() > 1 || each.contains("_dir-"))
       mapped.warnings.push_back("volume " + each +
                                 " is used by a service with several tasks; each node has its own "
                                 "copy, unless the volume is on a network file system");

@@ -214,7 +214,7 @@ FileTree withChangedFiles(FileTree tree, const docker::Files& before, const dock
 bool isLfsPointer(std::string_view content) {
   return content.size() < 1024 &&
          content.starts_with("version https://git-lfs.github.com/spec/v1") &&
-         content.find("\noid sha256:") != content.npos;
+         content.contains("\noid sha256:");
 }
 
 }  // namespace apps

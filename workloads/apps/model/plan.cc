@@ -137,7 +137,7 @@ StackSpecs withKeptValues(StackSpecs wanted, const StackSpecs& live,
 Change compareService(const std::string& name, const std::string& before,
                       const std::string& after) {
   Change change = compareFields("service", name, serviceFields(before), serviceFields(after));
-  if (std::ranges::count(change.fields, "Mode", &FieldChange::name) > 0) {
+  if (std::ranges::contains(change.fields, "Mode", &FieldChange::name)) {
     change.action = Action::recreate;
     change.restarts = true;
   }
@@ -237,7 +237,7 @@ Changes overwrittenDrift(Changes drift, const Changes& changes) {
 UpdateOrder inUpdateOrder(const Stack& stack, const StackSpecs& wanted, const StackSpecs& live) {
   const Revision& revision = stack.current();
   auto isChangedJob = [&](const std::string& name) {
-    return std::ranges::count(revision.changed, name) > 0 && wanted.services.contains(name) &&
+    return std::ranges::contains(revision.changed, name) && wanted.services.contains(name) &&
            JsonEdit(wanted.services.at(name))["Mode.ReplicatedJob"].IsObject();
   };
   UpdateOrder order;
@@ -275,7 +275,7 @@ std::vector<std::string> volumeWarnings(const Changes& changes) {
   for (const Change& change : changes) {
     for (const FieldChange& each : change.fields) {
       if (each.name.starts_with("Mounts.") && each.before.value_or("").starts_with("volume ") &&
-          std::ranges::count(change.fields, each.before, &FieldChange::after) == 0)
+          !std::ranges::contains(change.fields, each.before, &FieldChange::after))
         warnings.push_back("service " + change.name + " no longer mounts " + *each.before +
                            "; its data stays in that volume");
     }

@@ -64,8 +64,7 @@ std::string portProblem(std::span<const PortState> ports, const PortDemands& dem
              "; the application must listen there on all addresses, or else correct or remove "
              "that entry of ports";
   }
-  const bool isPending =
-      std::ranges::count(ports, PortState::Probe::pending, &PortState::probe) > 0;
+  const bool isPending = std::ranges::contains(ports, PortState::Probe::pending, &PortState::probe);
   return isPending ? "checking its ports" : "";
 }
 

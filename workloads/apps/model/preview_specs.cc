@@ -38,7 +38,7 @@ class PreviewService {
     confineHostConfig();
     for (const std::string& each : base::texts(given_["TaskTemplate.ContainerSpec"], "Env")) {
       const std::string name = each.substr(0, each.find('='));
-      if ((name.starts_with("VIRTUAL_") ? each : name).find("{{") != each.npos)
+      if ((name.starts_with("VIRTUAL_") ? each : name).contains("{{"))
         refuseInPreview(subject_, "have a template in the variable " + name);
     }
     const char* path = "TaskTemplate.ContainerSpec.Labels";

@@ -60,7 +60,7 @@ ProjectBuilds takeBuilds(const std::string& stack, const std::string& json, bool
   for (const auto& [key, service] : services) {
     const auto shared = byImage.find(docker::listedImageName(base::text(*service, "image")));
     if (shared != byImage.end() &&
-        std::ranges::count(builds.services, key, &ServiceBuild::service) == 0)
+        !std::ranges::contains(builds.services, key, &ServiceBuild::service))
       builds.services[shared->second].users.push_back(key);
   }
   JsonEdit model(json);

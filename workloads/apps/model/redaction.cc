@@ -38,8 +38,7 @@ void Redaction::add(const Source& source) {
 
 std::string Redaction::apply(std::string text) const {
   for (const std::string& each : secrets_) text = replaced(std::move(text), each, "***");
-  if (text.find("://") != text.npos)
-    RE2::GlobalReplace(&text, R"((://[^/:@\s]*):[^/@\s]+@)", "\\1:***@");
+  if (text.contains("://")) RE2::GlobalReplace(&text, R"((://[^/:@\s]*):[^/@\s]+@)", "\\1:***@");
   return text;
 }
 

@@ -70,7 +70,7 @@ bool shadowsRouter(const labels::Router& old, const labels::Router& next,
                    const Conditions& dropped) {
   if (next.isUdp) return old.isUdp && old.entries == next.entries;
   const auto isDropped = [&dropped](const auto& each) {
-    return std::ranges::count(dropped, each) > 0;
+    return std::ranges::contains(dropped, each);
   };
   return std::ranges::find_first_of(next.any, old.any) != next.any.end() &&
          std::ranges::all_of(next.any, isDropped);
@@ -97,7 +97,7 @@ bool overridesRoutes(const labels::Routes& old, const labels::Routes& next,
   // Both versions may have two routers for one rule, as for HTTP and HTTPS.
   std::vector<labels::Router> changed = next.routers;
   std::erase_if(changed,
-                [&old](const auto& each) { return std::ranges::count(old.routers, each) > 0; });
+                [&old](const auto& each) { return std::ranges::contains(old.routers, each); });
   return anyPair(old.routers, changed, routersDiffer) ||
          anyPair(old.services, next.services, servicesDiffer) ||
          anyPair(old.middlewares, next.middlewares, middlewaresDiffer);

@@ -32,7 +32,7 @@ std::string labelNeedingName(const labels::Labels& given, const std::string& bef
     if (isPolicy && policyNames(value, before)) return key;
     if (key.starts_with("io.drover.lb.") && key.ends_with(".service") && value == before)
       return key;
-    if (key.find("affinit") != std::string::npos &&
+    if (key.contains("affinit") &&
         std::ranges::any_of(labels::decode(labels::Labels{{key, value}}).policy.affinities,
                             needsName))
       return key;

@@ -99,7 +99,7 @@ class ServiceMapper {
       spec_.append(inContainerSpec("Ulimits"), entry);
     }
     for (const char* key : {"ipc", "pid"}) {
-      if (service_.text(key).find(':') != std::string::npos)
+      if (service_.text(key).contains(':'))
         service_.refuse(std::string(key) +
                         " cannot name another container in a stack; use \"docker compose up\"");
     }
@@ -111,13 +111,13 @@ class ServiceMapper {
 
   // A service expands {{.Task.Slot}} and the like. Other braces, and those in a variable, are text.
   std::string withLiteralBraces(std::string entry) const {
-    if (entry.find("{{") == entry.npos) return entry;
+    if (!entry.contains("{{")) return entry;
     std::string rest = entry;
     RE2::GlobalReplace(&rest, R"(\{\{\s*((index\s+)?\.(Service|Node|Task)\.|"\{\{"))", "");
     auto isInEntry = [&](const auto& variable) {
-      return variable.second.find("{{") != entry.npos && entry.find(variable.second) != entry.npos;
+      return variable.second.contains("{{") && entry.contains(variable.second);
     };
-    if (rest.find("{{") == rest.npos && std::ranges::none_of(mapping_.project.variables, isInEntry))
+    if (!rest.contains("{{") && std::ranges::none_of(mapping_.project.variables, isInEntry))
       return entry;
     return replaced(std::move(entry), "{{", R"({{"{{"}})");
   }

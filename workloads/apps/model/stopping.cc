@@ -15,8 +15,7 @@ constexpr const char* stoppedConstraint = "node.id==stopped";
 }  // namespace
 
 bool isStopped(const std::string& spec) {
-  return spec.find(stoppedLabel) != spec.npos &&
-         base::member(JsonEdit(spec)["Labels"], stoppedLabel);
+  return spec.contains(stoppedLabel) && base::member(JsonEdit(spec)["Labels"], stoppedLabel);
 }
 
 bool wantsTasks(const std::string& spec) {

@@ -13,7 +13,7 @@ std::string withWorkingDirectory(std::string json, const std::string& marked,
   const std::string marker = RE2::QuoteMeta(marked);
   const std::string pathMember = R"re((?m)^(\s*"(?:source|file|path|context)": "))re";
   RE2::GlobalReplace(&json, pathMember + marker, R"(\1.)");
-  if (json.find(marked) == std::string::npos) return json;
+  if (!json.contains(marked)) return json;
   const auto given = variables.find(docker::clientDirectoryVariable);
   if (given == variables.end())
     warnings.emplace_back(

@@ -50,7 +50,7 @@ void addBind(Writer& writer, const std::string& bind) {
   if (first == std::string::npos) return;
   const size_t second = std::min(bind.find(':', first + 1), bind.size());
   const std::string options = "," + bind.substr(std::min(second + 1, bind.size())) + ",";
-  if (options.find(",ro,") == std::string::npos)
+  if (!options.contains(",ro,"))
     addSource(writer, bind.substr(0, first), bind.substr(first + 1, second - first - 1));
 }
 
@@ -195,7 +195,7 @@ std::string replicatedDatabase(const std::string& spec) {
     return {};
   const Writer writer = writerOfService(spec);
   for (const auto& [source, isDatabase] : writer.sources) {
-    if (isDatabase && source.find("{{") == std::string::npos) return source;
+    if (isDatabase && !source.contains("{{")) return source;
   }
   return {};
 }
@@ -210,8 +210,8 @@ std::string sharedDatabase(const std::string& spec, const std::string& other) {
   for (const auto& [source, isDatabase] : one.sources) {
     const auto same = two.sources.find(source);
     if (isDatabase && same != two.sources.end() && same->second && one.image == two.image &&
-        source.find("{{") == std::string::npos && hasSameConstraints(spec, other) &&
-        runsServer(spec) && runsServer(other))
+        !source.contains("{{") && hasSameConstraints(spec, other) && runsServer(spec) &&
+        runsServer(other))
       return source;
   }
   return {};

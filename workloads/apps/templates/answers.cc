@@ -72,7 +72,7 @@ std::string answerFault(const Question& question, const std::string& answer) {
   if (!base::isText(answer)) return "must be UTF-8 text without NUL characters";
   if (question.type == Type::boolean)
     return parseAnswerBoolean(answer) ? "" : "must be true or false";
-  if (question.type == Type::enumeration && std::ranges::count(question.options, answer) == 0) {
+  if (question.type == Type::enumeration && !std::ranges::contains(question.options, answer)) {
     std::string options;
     for (const std::string& each : question.options)
       options.append(options.empty() ? "" : ", ").append(each);
@@ -143,7 +143,7 @@ class QuestionReader {
                                             "default",  "required", "options",  "min",
                                             "max",      "pattern",  "generate", "profile"};
     for (const base::YamlNode& each : node_.items) {
-      if (std::ranges::count(known, each.key) == 0)
+      if (!std::ranges::contains(known, each.key))
         expect(false, "unknown key " + each.key + suggestSpelling(each.key, known));
       expect(each.key == "options" || each.kind == base::YamlNode::Kind::text,
              each.key + " must be a single value");
@@ -326,7 +326,7 @@ Answers completeAnswers(const std::vector<Question>& questions, const Answers& g
   variables.reserve(questions.size());
   for (const Question& each : questions) variables.push_back(each.variable);
   for (const auto& each : given) {
-    if (std::ranges::count(variables, each.first) > 0) continue;
+    if (std::ranges::contains(variables, each.first)) continue;
     const std::string name = each.first.substr(0, 128);
     throw base::ApiError(400,
                          "the template has no question " + name + suggestSpelling(name, variables));

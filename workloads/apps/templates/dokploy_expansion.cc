@@ -77,7 +77,7 @@ class Expander {
   Expansion run(const Blueprint& blueprint) {
     for (const Domain& each : blueprint.domains) {
       // A fixed host name is a placeholder, such as app.yourdomain.com.
-      const bool isFixed = each.host.find("${") == std::string::npos;
+      const bool isFixed = !each.host.contains("${");
       const std::string place = each.service + "_" + each.port;
       result_.domains.push_back({each.service, expandText(each.port, each.service),
                                  expandText(isFixed ? "${domain}" : each.host, place + "_host"),
@@ -106,7 +106,7 @@ class Expander {
     if (found == variables_.end()) return std::nullopt;
     Entry& entry = found->second;
     if (std::exchange(entry.isStarted, true)) return entry.value;
-    const bool isLiteral = entry.text.find("${") == std::string::npos;
+    const bool isLiteral = !entry.text.contains("${");
     return entry.value = isLiteral ? ask(importing::textQuestion(name, entry.text), name)
                                    : expandText(entry.text, name);
   }

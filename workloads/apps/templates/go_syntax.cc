@@ -61,7 +61,7 @@ class Parser {
   Node control(size_t depth) {
     const bool isRange = take() == "range";
     Node node{.kind = isRange ? Node::Kind::range : Node::Kind::condition, .line = line_};
-    if (isRange && std::ranges::count(tokens_, ":=") > 0) {
+    if (isRange && std::ranges::contains(tokens_, ":=")) {
       do {
         if (!peek().starts_with('$')) fail("expected a variable before :=");
         node.variables.emplace_back(take());
@@ -132,7 +132,7 @@ class Parser {
     if (word == ".Stack.Name") return {Kind::stackName};
     if (word.starts_with(".Values.") && isIdentifier(word.substr(8)))
       return {Kind::answer, word.substr(8)};
-    if (std::ranges::count(scope_, word) > 0) return {Kind::variable, word};
+    if (std::ranges::contains(scope_, word)) return {Kind::variable, word};
     if (functionNamed(word)) fail("the call of " + word + " needs parentheses");
     fail(labels::shown(word) + " is not supported in templates");
   }
@@ -196,7 +196,7 @@ class Parser {
   }
 
   bool opensWithTrim() const {
-    return rest_.size() > 3 && rest_.starts_with("{{-") && spaces.find(rest_[3]) != spaces.npos;
+    return rest_.size() > 3 && rest_.starts_with("{{-") && spaces.contains(rest_[3]);
   }
   std::string_view skipSpaces() { return advance(rest_.find_first_not_of(spaces)); }
   std::string_view advance(size_t length) {

@@ -149,7 +149,7 @@ class Renderer {
     if (name == "printf") return formatted(arguments);
     const std::string part = textOf(first), whole = textOf(arguments.back());
     spend(part.size() * whole.size() / (bytesPerStep * bytesPerStep));
-    return boolean(whole.find(part) != whole.npos);
+    return boolean(whole.contains(part));
   }
 
   Value formatted(const std::vector<Value>& arguments) const {

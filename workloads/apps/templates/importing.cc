@@ -45,10 +45,10 @@ std::string templateName(std::string_view text) {
 Question textQuestion(std::string variable, std::string defaultAnswer) {
   Question question{.variable = std::move(variable), .defaultAnswer = std::move(defaultAnswer)};
   const std::string name = base::lowered(question.variable);
-  bool isSecret = name.find("password") != name.npos || name.find("secret") != name.npos;
+  bool isSecret = name.contains("password") || name.contains("secret");
   for (const char* ending : {"pass", "passwd", "pwd", "token", "key"})
     isSecret = isSecret || name.ends_with(ending);
-  if (question.defaultAnswer.find('\n') != std::string::npos) {
+  if (question.defaultAnswer.contains('\n')) {
     question.type = Question::Type::multiline;
   } else if (isSecret) {
     question.type = Question::Type::password;

@@ -22,7 +22,7 @@ std::vector<VersionPart> versionParts(std::string_view text) {
       text.remove_prefix(1);
       continue;
     }
-    const bool isWord = digits.find(text.front()) == digits.npos;
+    const bool isWord = !digits.contains(text.front());
     std::string_view part =
         text.substr(0, isWord ? text.find_first_of(endOfWord) : text.find_first_not_of(digits));
     text.remove_prefix(part.size());

@@ -32,7 +32,7 @@ std::string findCompose(std::string configured) {
 
 bool isYamlFile(const docker::ComposeProject& project, const std::string& path) {
   return path.ends_with(".yml") || path.ends_with(".yaml") ||
-         std::ranges::count(project.composeFiles, path) > 0;
+         std::ranges::contains(project.composeFiles, path);
 }
 
 // Compose would use its whole time and memory on such a file.
@@ -56,7 +56,7 @@ std::vector<std::string> warningsOfRun(const std::string& name, const base::Comm
     std::string line(each.text), message;
     if (RE2::FullMatch(line, R"(time=\S+ level=\w+ msg=("(?:[^"\\]|\\.)*").*)", &message)) {
       line = plainText(base::parseJson(message));
-      if (line.find("`version` is obsolete") == line.npos) warnings.push_back(line);
+      if (!line.contains("`version` is obsolete")) warnings.push_back(line);
     } else if (!line.empty()) {
       warnings.push_back(line);
       error.append(error.empty() ? "" : " ").append(line);
@@ -65,7 +65,7 @@ std::vector<std::string> warningsOfRun(const std::string& name, const base::Comm
   if (result.status == 0) return warnings;
   if (const size_t start = error.rfind(name + ": "); start != error.npos)
     error.erase(0, start + name.size() + 2);  // the script's warnings come first
-  if (error.empty() || result.status > 128 || error.find("out of memory") != error.npos)
+  if (error.empty() || result.status > 128 || error.contains("out of memory"))
     error = name + " failed with status " + std::to_string(result.status) +
             "; the files may exceed its limits on memory or output";
   if (RE2::PartialMatch(error, "permission denied|no such file|not found"))

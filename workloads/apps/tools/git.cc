@@ -38,9 +38,9 @@ std::string gitComplaint(std::string_view errors) {
     if (line.text.starts_with("fatal: Could not read from remote")) break;
     if (line.text.empty() || line.text.starts_with("Warning: Perm") || line.text.starts_with('@'))
       continue;
-    if (line.text.find("could not read Username") != line.text.npos)
+    if (line.text.contains("could not read Username"))
       return "the server requires credentials; check the URL and the secret";
-    if (line.text.find("certificate verification failed") != line.text.npos)
+    if (line.text.contains("certificate verification failed"))
       return "the server's certificate is not trusted; name its CA with --ca";
     if (line.text.starts_with("IT IS POSSIBLE"))
       return "the server's SSH host key has changed; if that is expected, give the URL again";
@@ -169,7 +169,7 @@ class GitSession {
   }
 
   std::string sshCommand(std::string key) const {
-    if (key.find("PRIVATE KEY") == key.npos)
+    if (!key.contains("PRIVATE KEY"))
       throw base::ApiError(400,
                            "an SSH URL needs a secret with a private key; name it with --secret");
     std::erase(key, '\r');
@@ -199,7 +199,7 @@ class GitSession {
                            "a member's HTTP repository needs Git 2.37 or later on the nodes; "
                            "upgrade Git, or use an SSH URL");
     return "followRedirects=false\ncurloptResolve=*:" + gitHostOf(remote_.url).port + ":" +
-           (address.find(':') == address.npos ? address : "[" + address + "]") + "\n";
+           (!address.contains(':') ? address : "[" + address + "]") + "\n";
   }
 
   std::string httpSettings(const std::string& token) const {
@@ -208,7 +208,7 @@ class GitSession {
     if (token.empty()) return settings;
     // Git would send the header to the target of a redirect.
     return settings + "followRedirects=false\nextraHeader=Authorization: Basic " +
-           base::toBase64(token.find(':') == token.npos ? "git:" + token : token) + "\n";
+           base::toBase64(!token.contains(':') ? "git:" + token : token) + "\n";
   }
 
   base::Loop& loop_;

@@ -45,7 +45,7 @@ std::string pulledContent(std::string_view image, std::string_view progress) {
   constexpr std::string_view digest = "Digest: ";
   std::string content;
   for (const labels::Part& line : labels::parts(progress, '\n')) {
-    if (line.text.find("sha256:") == line.text.npos) continue;
+    if (!line.text.contains("sha256:")) continue;
     const std::string status(base::text(base::parseJson(line.text), "status"));
     if (isWholeImageId(status)) content = status;
     if (status.starts_with(digest) && isWholeImageId(status.substr(digest.size())))
@@ -130,7 +130,7 @@ std::string whyUnfitForPreview(std::string_view inspection, const docker::Create
   const std::vector<std::string> given = request.env();
   for (const std::string& each :
        base::texts(base::child(base::parseJson(inspection), "Config"), "Env")) {
-    if (each.starts_with("VIRTUAL_HOST") && std::ranges::count(given, nameOf(each), nameOf) == 0)
+    if (each.starts_with("VIRTUAL_HOST") && !std::ranges::contains(given, nameOf(each), nameOf))
       return refusal("variable " + nameOf(each));
   }
   return {};

@@ -74,7 +74,7 @@ base::Task<std::string> ImageTrust::whyReplacesBuild(std::string pinned, std::st
 base::Task<std::string> ImageTrust::whyIgnoresRegistry(std::string image, std::string auth) {
   constexpr base::milliseconds warningTimeout(3'000);
   // A name without a slash is a local one, unless it is an official image's.
-  if (!isOn() || namesContent(image) || image.find('/') == image.npos) co_return std::string();
+  if (!isOn() || namesContent(image) || !image.contains('/')) co_return std::string();
   const std::optional<AdminImage> known = co_await adminImages_.findSettled(image);
   if (!known) co_return std::string();
   const Tagged tagged = co_await inspectTag(image);

@@ -148,7 +148,7 @@ base::Task<bool> LayerFetch::fetch(base::HttpClient& source, std::string image,
   if (!needsBlobs) co_return true;
   co_await requireLayers(engine_, base);
   // It lists no digest that a loaded archive names, so such an image cannot be found by its name.
-  if (image.find('@') != image.npos) co_return true;
+  if (image.contains('@')) co_return true;
   const std::string loaded = co_await inspectImageOn(engine_, image);
   if (docker::isIncompleteImage(loaded)) throw base::StreamError("the loaded image lacks layers");
   if (docker::imageLayers(loaded) == request.diffIds)

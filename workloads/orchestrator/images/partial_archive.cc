@@ -60,7 +60,7 @@ bool needsNewManifest(const ImageArchive& archive, const ArchivedImage& image,
   auto isSame = [](const LayerBlob& theirs, const ArchivedImage::Layer& ours) {
     return theirs.digest == ours.blob.digest;
   };
-  return std::ranges::count(archive, "index.json", &ArchiveEntry::name) == 0 ||
+  return !std::ranges::contains(archive, "index.json", &ArchiveEntry::name) ||
          !std::equal(request.blobs.begin(), request.blobs.end(), image.layers.begin(), isSame);
 }
 
@@ -122,7 +122,7 @@ PartialArchive planPartialArchive(const ImageArchive& archive, const ArchivedIma
         .insert(image.layers[i].path);
 
   const bool isRewritten = needsNewManifest(archive, image, request);
-  if (isRewritten && request.image.find('@') != std::string::npos)
+  if (isRewritten && request.image.contains('@'))
     throw std::runtime_error("a new manifest would not have the digest in the image's name");
   PartialArchive partial;
   for (const ArchiveEntry& entry : archive) {

@@ -28,8 +28,7 @@ bool asksToBeHealed(const catalog::LabelList& labels, bool otherwise) {
   if (isTask(labels)) return false;
   labels::Labels asking;
   for (const auto& [key, value] : labels) {
-    if (key.find("reschedule") != key.npos || labels::isAboutHealth(key))
-      asking.emplace(key, value);
+    if (key.contains("reschedule") || labels::isAboutHealth(key)) asking.emplace(key, value);
   }
   if (asking.empty()) return otherwise;
   labels::Decoded decoded = labels::decode(asking);
@@ -53,7 +52,7 @@ std::string usedAlone(const labels::Policy& policy, const catalog::ContainerInde
     const catalog::ContainerIndex::Entry* entry = index.find(name).entry;
     bool isGlobal = entry && index.globals().contains(entry->first);
     std::string unit = entry ? unitOf(*entry) : std::string();
-    if (!isGlobal && (unit.empty() || std::ranges::count(units, unit) == 0)) return name;
+    if (!isGlobal && (unit.empty() || !std::ranges::contains(units, unit))) return name;
   }
   return {};
 }

@@ -25,7 +25,7 @@ bool isForged(const catalog::ContainerIndex::Entry& successor, const std::string
   const auto& old = original->second;
   const bool isUpdate = old.owner == successor.second.owner &&
                         catalog::findLabel(old.labels, labels::imageWatchLabel) &&
-                        std::ranges::count(old.names, name) > 0;
+                        std::ranges::contains(old.names, name);
   return !isUpdate && catalog::findLabel(successor.second.labels, docker::authorLabel) &&
          !catalog::findLabel(old.labels, docker::authorLabel);
 }

@@ -13,13 +13,13 @@ namespace {
 
 // Returns whether the task's node did not have the address of one of its published ports.
 bool lackedAddress(const Task& task) {
-  return task.error.find("cannot assign requested address") != std::string::npos;
+  return task.error.contains("cannot assign requested address");
 }
 
 // Returns whether the engine did not find the directory of a bind mount, or of a volume with
 // o=bind.
 bool isMissingDirectory(const std::string& error) {
-  const auto has = [&error](const char* text) { return error.find(text) != std::string::npos; };
+  const auto has = [&error](const char* text) { return error.contains(text); };
   return has("bind source path does not exist") ||
          (has("failed to mount local volume") && has("no such file or directory"));
 }

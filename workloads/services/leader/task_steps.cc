@@ -39,7 +39,7 @@ std::vector<std::string> releasedSources(const Service& service, const Task& tas
   const std::vector<std::string> kept = volumesOf(service, next).written;
   std::vector<std::string> released = volumesOf(service, task).written;
   std::erase_if(released, [&kept](const std::string& each) {
-    return std::ranges::count(kept, each) > 0 || docker::isSystemPath(each);
+    return std::ranges::contains(kept, each) || docker::isSystemPath(each);
   });
   return released;
 }
@@ -58,8 +58,8 @@ std::string withAccessMarks(std::string body, const Service& service, const Task
     const labels::Target target = labels::targetOf(base::lowered(each.first));
     return target == labels::Target::route || target == labels::Target::request;
   };
-  if (service.hasMemberRoutes() && (body.find("VIRTUAL_HOST") != std::string::npos ||
-                                    std::ranges::any_of(request.labels(), isRouteLabel)))
+  if (service.hasMemberRoutes() &&
+      (body.contains("VIRTUAL_HOST") || std::ranges::any_of(request.labels(), isRouteLabel)))
     request.setLabel(docker::authorLabel, docker::memberAuthor);
   return request.body();
 }

@@ -37,7 +37,7 @@ VolumeGroup volumeGroupOf(const Service& service, std::vector<std::string> volum
   }
   for (size_t i = 0; i < group.volumes.size(); i++) {
     for (auto& [other, mounted] : others) {
-      if (std::ranges::count(mounted, group.volumes[i]) == 0) continue;
+      if (!std::ranges::contains(mounted, group.volumes[i])) continue;
       std::ranges::copy(other->asked.constraints, std::back_inserter(group.constraints));
       const std::string node =
           homes.portHomeOf(base::parseJson(other->templateOf(other->revision)));
@@ -48,7 +48,7 @@ VolumeGroup volumeGroupOf(const Service& service, std::vector<std::string> volum
       const std::string bindHome = homes.bindHomeOf(*other, first, volumesOf(*other, first));
       if (!bindHome.empty()) group.bindHome = bindHome;
       for (std::string& each : std::exchange(mounted, {})) {
-        if (std::ranges::count(group.volumes, each) == 0) group.volumes.push_back(std::move(each));
+        if (!std::ranges::contains(group.volumes, each)) group.volumes.push_back(std::move(each));
       }
     }
   }

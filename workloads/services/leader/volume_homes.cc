@@ -75,7 +75,7 @@ TaskVolumes VolumeHomes::localVolumesOf(const Service& service, const Task& task
   std::erase_if(volumes.copied, isOnNoNode);
   // Under earlier releases, the replicas wrote to a data directory's volume on each of their nodes.
   const size_t copied = std::erase_if(volumes.single, [&](const std::string& name) {
-    return service.asked.replicas > 1 && std::ranges::count(service.asked.dataVolumes, name) > 0 &&
+    return service.asked.replicas > 1 && std::ranges::contains(service.asked.dataVolumes, name) &&
            !parts_.scheduler.managedVolume(name) &&
            parts_.held.holders(docker::ObjectKind::volume, name).size() > 1;
   });
@@ -138,7 +138,7 @@ std::string VolumeHomes::whyItStays(const catalog::ContainerIndex::Entry& contai
   if (!task || !service) return {};
   const TaskVolumes volumes = localVolumesOf(*service, *task);
   if (volumes.single.empty() || volumes.mayStartEmpty) return {};
-  if (std::ranges::count(volumes.devices, volumes.single.front()) > 0)
+  if (std::ranges::contains(volumes.devices, volumes.single.front()))
     return "its volume " + volumes.single.front() +
            " is a directory of this node; set the label io.drover.volumes=empty to move the task "
            "without it";

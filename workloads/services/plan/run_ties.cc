@@ -54,7 +54,7 @@ RunTies runTiesOf(const std::map<std::string, bool>& directories,
   for (const DirectoryUser& other : others) {
     if (writesToAny(other, directories))
       std::ranges::copy(other.spreadBy, std::back_inserter(ties.constraints));
-    const bool isFixed = std::ranges::count(fixed, &other) > 0;
+    const bool isFixed = std::ranges::contains(fixed, &other);
     for (const auto& [theirs, isWrittenThere] : other.directories) {
       for (const auto& [own, isWrittenHere] : directories) {
         const std::string& shared = docker::isWithin(own, theirs) ? own : theirs;

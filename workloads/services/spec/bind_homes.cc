@@ -38,7 +38,7 @@ std::vector<std::string> copyKeysOf(const Service& service, const Task& task,
 }
 
 bool isBindKey(const std::string& key) {
-  return key.find('/') != std::string::npos;
+  return key.contains('/');
 }
 
 const StoredHome* findBindHome(const StoredHomes& homes, const std::string& key,

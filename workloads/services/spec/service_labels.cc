@@ -42,13 +42,13 @@ bool isContainerKey(const std::string& key) {
 }
 
 std::string serviceLabelError(const std::string& key, const std::string& value) {
-  if (std::ranges::count(sharedKeys, key) > 0) {
+  if (std::ranges::contains(sharedKeys, key)) {
     const labels::Decoded decoded = labels::decode(labels::Labels{{key, value}});
     return decoded.problem ? decoded.problem->message() : std::string();
   }
   const std::string lowerKey = base::lowered(key);
   if (!lowerKey.starts_with(droverPrefix) || isContainerKey(key) ||
-      std::ranges::count(serviceOnlyKeys, key) > 0)
+      std::ranges::contains(serviceOnlyKeys, key))
     return {};
   std::string nearest = base::nearest(lowerKey, {serviceOnlyKeys.begin(), serviceOnlyKeys.end()});
   if (nearest.empty())
@@ -119,7 +119,7 @@ std::vector<std::string> misplacedLabelWarnings(const ServiceSpec& spec) {
   for (const auto& [key, value] : base::textMap(spec.json, "Labels")) {
     if (key.starts_with(droverPrefix) && !key.starts_with(routePrefix) &&
         !labels::isCronLabel(key) && isContainerKey(key) &&
-        std::ranges::count(sharedKeys, key) == 0 && !ofTasks.contains(key))
+        !std::ranges::contains(sharedKeys, key) && !ofTasks.contains(key))
       warnings.push_back(key +
                          " has no effect as a service label; use --container-label, or labels "
                          "instead of deploy.labels");

@@ -89,7 +89,7 @@ class SpecJudge {
       const std::string_view name = base::asText(each.name);
       const std::string field = std::string(path).append(path.empty() ? "" : ".").append(name);
       const auto below = listedSpecMembers().find(field);
-      if (std::ranges::count(listed, name, &labels::Part::text) == 0) {
+      if (!std::ranges::contains(listed, name, &labels::Part::text)) {
         if (!isUnset(each.value)) refuse(field.substr(0, 200), "set this field", "remove it");
       } else if (below != listedSpecMembers().end()) {
         checkMembers(each.value, field, below->second);
@@ -127,8 +127,7 @@ class SpecJudge {
   // A bind is allowed by its exact path, which a template would change from task to task.
   void checkTemplates(const rapidjson::Value& container) {
     for (const rapidjson::Value& mount : base::elements(container, "Mounts")) {
-      if (base::text(mount, "Type") != "volume" &&
-          base::text(mount, "Source").find("{{") != std::string_view::npos)
+      if (base::text(mount, "Type") != "volume" && base::text(mount, "Source").contains("{{"))
         refuse(std::string(containerSpecPath) + ".Mounts", "use a template in a host path",
                "write the path out");
     }

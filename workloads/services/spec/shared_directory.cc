@@ -15,7 +15,7 @@ bool runsOnEveryNode(const std::string& spec) {
 
 std::map<std::string, bool> hostDirectoriesOf(const std::string& spec) {
   std::map<std::string, bool> directories;
-  if (spec.find("bind") == std::string::npos) return directories;
+  if (!spec.contains("bind")) return directories;
   const rapidjson::Document json = base::parseJson(spec);
   for (const rapidjson::Value& mount :
        base::elements(part(part(json, "TaskTemplate"), "ContainerSpec"), "Mounts")) {

@@ -19,8 +19,7 @@ bool mountsDevice(const rapidjson::Value& mount) {
 
 bool isOfOneSlot(const rapidjson::Value& mount, const Spec& spec) {
   return !isGlobal(spec.mode) &&
-         (spec.replicas <= 1 ||
-          base::text(mount, "Source").find(".Task.Slot") != std::string_view::npos);
+         (spec.replicas <= 1 || base::text(mount, "Source").contains(".Task.Slot"));
 }
 
 }  // namespace
@@ -32,8 +31,7 @@ bool mayHoldData(const rapidjson::Value& mount) {
 VolumeScope scopeOf(const rapidjson::Value& mount, const Spec& spec) {
   const std::string_view source = base::text(mount, "Source");
   auto mentions = [source](std::string_view field) {
-    return source.find("{{") != std::string_view::npos &&
-           source.find(field) != std::string_view::npos;
+    return source.contains("{{") && source.contains(field);
   };
   if (base::text(mount, "Type") != "volume" || source.empty() || mentions(".Task.ID") ||
       mentions(".Task.Name") || mentions(".Node."))
@@ -50,7 +48,7 @@ VolumeScope scopeOf(const rapidjson::Value& mount, const Spec& spec) {
 TaskVolumes volumesOf(const Service& service, const Task& task) {
   TaskVolumes volumes;
   const std::string_view text = service.templateOf(task.revision);
-  if (text.find("\"Mounts\"") == std::string_view::npos) return volumes;
+  if (!text.contains("\"Mounts\"")) return volumes;
   const rapidjson::Document json = base::parseJson(text), spec = base::parseJson(service.spec);
   const rapidjson::Value& container = part(json, "ContainerSpec");
   const TemplateValues values = valuesOf(service, task, {});
@@ -81,13 +79,12 @@ TaskVolumes volumesOf(const Service& service, const Task& task) {
 
 bool hasExclusiveData(const Service& service) {
   const std::string_view text = service.templateOf(service.revision);
-  if (isGlobal(service.asked.mode) || text.find("\"Mounts\"") == std::string_view::npos)
-    return false;
+  if (isGlobal(service.asked.mode) || !text.contains("\"Mounts\"")) return false;
   const rapidjson::Document json = base::parseJson(text);
   const auto isExclusive = [&service](const rapidjson::Value& mount) {
     const std::string_view source = base::text(mount, "Source");
     return !source.empty() && mayHoldData(mount) && !docker::isSystemPath(source) &&
-           (service.asked.replicas == 1 || source.find(".Task.Slot") != std::string_view::npos);
+           (service.asked.replicas == 1 || source.contains(".Task.Slot"));
   };
   return std::ranges::any_of(base::elements(part(json, "ContainerSpec"), "Mounts"), isExclusive);
 }
@@ -99,7 +96,7 @@ std::set<std::string> namedVolumesOf(const Service& service) {
   each(part(json, "ContainerSpec"), "Mounts", [&](const rapidjson::Value& mount) {
     if (scopeOf(mount, service.asked) == VolumeScope::none) return;
     const std::string_view source = base::text(mount, "Source");
-    const uint64_t slots = source.find(".Task.Slot") == std::string_view::npos ? 1 : listedSlots;
+    const uint64_t slots = !source.contains(".Task.Slot") ? 1 : listedSlots;
     Task task;
     for (task.slot = 1; task.slot <= slots; task.slot++)
       names.insert(expand(source, valuesOf(service, task, {})).text);
@@ -112,7 +109,7 @@ std::string storageFault(const Service& service) {
     const std::map<std::string, std::string> given = base::textMap(object, "Labels");
     return labels::Labels(given.begin(), given.end());
   };
-  if (service.spec.find("io.drover.") == std::string::npos) return {};
+  if (!service.spec.contains("io.drover.")) return {};
   const rapidjson::Document spec = base::parseJson(service.spec);
   if (const labels::Labels own = labels::storageLabelsOf(labelsOf(spec)); !own.empty())
     return own.begin()->first +

@@ -56,7 +56,7 @@ std::map<std::string, RequestedVolume> requestedVolumes(const rapidjson::Value& 
     if (const rapidjson::Value& driver = part(options, "DriverConfig"); !driver.ObjectEmpty())
       volume.config = volumeConfig(driver, "Name");
     std::string name(base::text(mount, "Source"));
-    bool isTemplate = textOf(mount).find("{{") != std::string::npos;
+    bool isTemplate = textOf(mount).contains("{{");
     if (base::text(mount, "Type") == "volume" && !name.empty() && !isTemplate &&
         (volume.config || !volume.policy.empty()))
       volumes.emplace(std::move(name), std::move(volume));

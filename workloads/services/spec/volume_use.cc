@@ -12,7 +12,7 @@ namespace {
 
 bool isReadOnlyBind(const std::string& bind) {
   const std::string options = "," + bind.substr(bind.rfind(':') + 1) + ",";
-  return options.find(",ro,") != std::string::npos;
+  return options.contains(",ro,");
 }
 
 // A mount that is not known to be read-only counts as one that writes.
@@ -36,7 +36,7 @@ VolumeUses usesInSlots(const Service& service, std::set<uint64_t> slots,
                        const std::vector<TaskNode>& nodes) {
   std::vector<TaskNode> places(1);
   const bool isOnEachNode = isGlobal(service.asked.mode);
-  if (isOnEachNode || service.spec.find(".Node") != std::string::npos)
+  if (isOnEachNode || service.spec.contains(".Node"))
     places.insert(places.end(), nodes.begin(), nodes.end());
   if (isOnEachNode) slots = {0};
   VolumeUses uses;
@@ -95,7 +95,7 @@ VolumeUse possibleUseOf(const Service& service, const std::string& volume,
 }
 
 bool hasPlaceholders(const Service& service) {
-  return service.spec.find("{{") != std::string::npos;
+  return service.spec.contains("{{");
 }
 
 }  // namespace services

@@ -31,7 +31,7 @@ void choosePorts(Service& service, const ServiceDirectory& directory,
     }
   }
   for (const ServicePort& each : service.ports) taken.emplace(each.protocol, each.published);
-  if (std::ranges::count(service.ports, 0, &ServicePort::published) > 0) taken.merge(hostPorts());
+  if (std::ranges::contains(service.ports, 0, &ServicePort::published)) taken.merge(hostPorts());
   for (ServicePort& port : service.ports) {
     if (port.published != 0 || port.onHost) continue;
     for (uint16_t number = firstPort; port.published == 0 && number <= lastPort; number++) {

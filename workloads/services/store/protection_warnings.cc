@@ -93,7 +93,7 @@ class SharedObjects {
   void claimDataOfStored(const Service& service) {
     for (const ReferenceKind kind : {ReferenceKind::secret, ReferenceKind::config}) {
       for (const auto& [id, each] : directory_.all(dataKindOf(kind))) {
-        if (service.spec.find(id) != std::string::npos) claimData(kind, id);
+        if (service.spec.contains(id)) claimData(kind, id);
       }
     }
   }
@@ -175,7 +175,7 @@ class SharedObjects {
 std::vector<std::string> imageWarnings(const Service& service) {
   const rapidjson::Document spec = base::parseJson(service.spec);
   const std::string image(base::text(part(part(spec, "TaskTemplate"), "ContainerSpec"), "Image"));
-  if (image.find("sha256:") != std::string::npos) return {};
+  if (image.contains("sha256:")) return {};
   return {"service " + service.asked.name +
           " becomes protected, so its new tasks start only if a registry has " + image +
           " or an admin has built or tagged it; to confirm an image that you have checked, run "

@@ -18,7 +18,7 @@ namespace {
 constexpr const char* stackNamespaceLabel = "com.docker.stack.namespace";
 
 int64_t containersPerTask(const Service& service) {
-  if (service.spec.find(sidekicksLabel) == std::string::npos) return 1;
+  if (!service.spec.contains(sidekicksLabel)) return 1;
   const rapidjson::Document spec = base::parseJson(service.spec);
   const rapidjson::Value& given = part(part(part(spec, "TaskTemplate"), "ContainerSpec"), "Labels");
   const rapidjson::Document sidekicks =
@@ -58,7 +58,7 @@ std::vector<std::string> groupsOfService(const Service& service) {
   std::vector<std::string> groups = allowlist::groupsOf(base::textMap(spec, "Labels"));
   for (std::string& each : allowlist::groupsOf(
            base::textMap(part(part(spec, "TaskTemplate"), "ContainerSpec"), "Labels"))) {
-    if (std::ranges::count(groups, each) == 0) groups.push_back(std::move(each));
+    if (!std::ranges::contains(groups, each)) groups.push_back(std::move(each));
   }
   return groups;
 }
@@ -150,7 +150,7 @@ std::vector<const Service*> ServiceAccess::usersOf(const DataObject& object) con
     if (each.name == object.name) versions.push_back(id);
   }
   const auto isIn = [&versions](std::string_view spec) {
-    return std::ranges::any_of(versions, [spec](auto id) { return spec.find(id) != spec.npos; });
+    return std::ranges::any_of(versions, [spec](auto id) { return spec.contains(id); });
   };
   std::vector<const Service*> users;
   for (const auto& [id, each] : directory.services()) {
@@ -214,7 +214,7 @@ std::string ServiceAccess::whyDataProtected(const DataObject& object, const std:
     const bool isOwn =
         each->id == ownService || (!ownStack.empty() && known(*each).stack == ownStack);
     if (isOwn || whyProtected(*each).empty()) continue;
-    const bool isInSpec = each->spec.find(object.id) != std::string::npos;
+    const bool isInSpec = each->spec.contains(object.id);
     return "the protected service " + each->asked.name + " uses it" +
            (isInSpec ? "" : " in an earlier version, or would after a rollback");
   }

@@ -60,7 +60,7 @@ Test(answers, are_checked_by_type) {
     const bool fails = each.expected.starts_with("error");
     cr_expect(fails ? got.starts_with(each.expected) : got == each.expected, "%s: %.100s",
               each.keys.c_str(), got.c_str());
-    if (fails && !each.answer.empty()) cr_expect(got.find(each.answer) == got.npos);
+    if (fails && !each.answer.empty()) cr_expect(!got.contains(each.answer));
   }
 }
 

@@ -79,7 +79,7 @@ Test(folders, a_broken_template_hides_no_other) {
                         {"templates/b/1/compose.yaml", nativeVersion("1")}};
     files["templates/" + each.path] = each.content;
     const std::string report = lintReport(files);
-    cr_expect(report.starts_with("a@1: \n") && report.find(each.expected) != report.npos, "%s",
+    cr_expect(report.starts_with("a@1: \n") && report.contains(each.expected), "%s",
               report.c_str());
   }
   cr_expect_throw(templates::readCatalog({{"README.md", ""}}), base::ApiError);
@@ -148,7 +148,7 @@ Test(shipped_catalog, has_complete_templates_that_publish_no_port) {
     cr_expect(!each.icon.empty() && !each.readme.empty() && !each.category.empty(), "%s", name);
     const docker::Files& latest = each.versions.front().files;
     const std::string& text = latest.at("compose.yaml");
-    const auto has = [&text](const char* part) { return text.find(part) != text.npos; };
+    const auto has = [&text](const char* part) { return text.contains(part); };
     cr_expect(has("healthcheck:") || has("io.drover.health."), "%s", name);
     cr_expect_eq(has("\nvolumes:"), has("io.drover.snapshot.schedule"), "%s", name);
     cr_expect(!has("ports:"), "%s", name);

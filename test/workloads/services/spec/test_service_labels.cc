@@ -34,8 +34,7 @@ Test(service_labels, an_invalid_label_of_ours_is_an_error_and_one_of_traefik_is_
   for (const auto& each : cases) {
     const auto errors = services::labelErrors(specWithLabels(each.ofService, each.ofTasks));
     cr_assert_eq(errors.size(), *each.error ? 1 : 0, "%s%s", each.ofService, each.ofTasks);
-    if (*each.error)
-      cr_expect(errors[0].find(each.error) != std::string::npos, "%s", errors[0].c_str());
+    if (*each.error) cr_expect(errors[0].contains(each.error), "%s", errors[0].c_str());
   }
 }
 
