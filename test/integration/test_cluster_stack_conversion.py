@@ -241,6 +241,10 @@ def test_a_deploy_warns_if_a_new_loopback_port_moves_a_route(cluster):
     assert "uses port 9100 instead of 80" in str(plan["Warnings"])
     update = "service", "update", "--detach", "--publish-add", "mode=host,target=9100,published=9105", "moved_web"
     assert b"uses port 9100 instead of 80" in cluster[0].cli(*update).stderr
+    update = "service", "update", "--detach", "--publish-add", "mode=host,target=9000,published=9106", "moved_web"
+    cluster[0].docker("service", "update", "--detach", "--label-add", "io.drover.lb.web.port=80", "moved_web")
+    done = cluster[0].cli(*update)
+    assert done.returncode == 0 and b"instead of" not in done.stderr
 
 
 def test_a_route_to_the_host_network_is_refused_or_draws_a_warning(cluster):

@@ -57,10 +57,14 @@ std::optional<labels::RouteMove> routeMoveToNodePort(const JsonEdit& service, co
 
 std::optional<labels::RouteMove> routeMoveByUpdate(const JsonEdit& running,
                                                    const JsonEdit& wanted) {
-  // A route in the service's own labels does not follow the ports of its tasks.
+  // A route in the service's own labels does not follow the ports of its tasks, but a port there
+  // holds for a route in its containers' labels.
   const auto routedPart = [](const JsonEdit& service) {
+    Labels ports = textMembers(service["Labels"]);
+    std::erase_if(ports, [](const auto& each) { return !each.first.ends_with(".port"); });
     JsonEdit copy(service.text());
     copy.erase("Labels");
+    copy.setLabels("Labels", ports);
     return routedPartOfTask(copy).text();
   };
   return labels::findRouteMove(routedPart(running), routedPart(wanted));
