@@ -1,6 +1,7 @@
 import { expect, test } from "vitest";
 import { changeEntries, literal, readEntries } from "./compose";
 import { neededVariables, parseEnv } from "./env";
+import { passedVariables } from "./passedVariables";
 
 const labels = ["services", "web", "labels"];
 const start = "# The shop\nservices:\n    web:\n        image: nginx   # pinned\n";
@@ -65,4 +66,11 @@ test("reads a pasted .env file", () => {
 test("finds the variables that have no value", () => {
   const text = "a: ${A} $B $$C ${D:-1} ${E:?needed} ${F-}\n# $G\nb: ${A} ${H}\n";
   expect(neededVariables({ "compose.yaml": text, ".env": "H=1", "run.sh": "$I" })).toEqual(["A", "B", "E"]);
+});
+
+test("finds the variables that a service lists only by name", () => {
+  const text =
+    "services:\n  a: {environment: [KEY, DB, URL=x]}\n  b:\n    environment:\n      TOKEN:\n      EMPTY: ''\n  c:\n";
+  const files = { "compose.yaml": text, "broken.yml": "a: [", ".env": "DB=shop" };
+  expect(neededVariables(files, passedVariables(files))).toEqual(["KEY", "TOKEN"]);
 });

@@ -79,8 +79,8 @@ export function envItems(text: string): string[] {
   return Object.entries(parseEnv(text, () => true)).map(([name, value]) => `${name}=${value}`);
 }
 
-/** Returns the variables that the files use without a default, and that their .env does not set. */
-export function neededVariables(files: Texts): string[] {
+/** Returns the variables that the files use without a default, or `passed` names, and that their .env does not set. */
+export function neededVariables(files: Texts, passed: string[] = []): string[] {
   const set = [...(files[".env"] ?? "").matchAll(/^\s*(?:export\s+)?(\w+)\s*=/gm)].map((match) => match[1]);
   const used = Object.entries(files)
     .filter(([name]) => /\.ya?ml$/.test(name))
@@ -90,7 +90,7 @@ export function neededVariables(files: Texts): string[] {
         .matchAll(/\$\$|\$([a-z_]\w*)|\$\{([a-z_]\w*)(?:\}|:?\?)/gi),
     ])
     .flatMap((match) => match[1] ?? match[2] ?? []);
-  return [...new Set(used)].filter((name) => name !== "PWD" && !set.includes(name));
+  return [...new Set([...used, ...passed])].filter((name) => name !== "PWD" && !set.includes(name));
 }
 
 /** Returns the variables that a plan's warnings or its error say have no value. */

@@ -14,6 +14,7 @@ import { Page } from "../../components/Page";
 import { Failure, Warning } from "../../components/states";
 import { noFiles } from "../../model/deploy";
 import { neededVariables } from "../../model/env";
+import { passedVariables } from "../../model/passedVariables";
 import { projectFiles } from "../../model/project";
 import { unusedFiles } from "../../model/stackSettings";
 import { isProject } from "../../model/stacks";
@@ -58,7 +59,8 @@ export default function NewStack(): ReactElement {
   }).data?.Variables;
   const targets = useBackupTargets();
   const urls = useClusterUrls();
-  const missing = neededVariables(draft.files).filter((each) => !(each in draft.variables));
+  const needed = neededVariables(draft.files, passedVariables(draft.files));
+  const missing = needed.filter((each) => !(each in draft.variables));
   const onDone = () => {
     save();
     goTo(linkTo("stacks", name));
