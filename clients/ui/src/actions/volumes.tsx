@@ -4,7 +4,7 @@ import type { Snapshot, VolumeStatus } from "../api/drover";
 import { Lines } from "../components/values";
 import { docker, option } from "../model/commands";
 import { lines, parseLabels } from "../model/input";
-import { isRemoved, keyOf } from "../model/volumes";
+import { isRemoved, keyOf, type VolumeRow } from "../model/volumes";
 import { action, forEach, type Action, type Context } from "./action";
 
 async function job(volume: string, verb: string, body: object, { progress }: Context) {
@@ -36,14 +36,17 @@ function removeVolumes(ids: string[]): Pick<Action, "isDangerous" | "affected" |
   };
 }
 
-export function removeVolume(id: string, hasPolicy: boolean): Action {
+export function removeVolume({ id, status, services = [] }: VolumeRow): Action {
+  const loss = status
+    ? "The volume's data is deleted. Its snapshots are kept for a limited time, and its backups stay. To find them, select Removed in the list of volumes."
+    : "The volume's data is deleted, and it has no snapshot or backup.";
   return {
     label: "Remove",
     permission: "deploy",
     title: `Remove ${id}`,
-    description: !hasPolicy
-      ? "The volume's data is deleted, and it has no snapshot or backup."
-      : "The volume's data is deleted. Its snapshots are kept for a limited time, and its backups stay. To find them, select Removed in the list of volumes.",
+    description: services[0]
+      ? `${loss} These services would start with an empty one: ${services.join(", ")}.`
+      : loss,
     confirmation: id,
     ...removeVolumes([id]),
   };
@@ -119,7 +122,7 @@ export function snapshotActions(
             ...(isRemoved(status) &&
               status.Kind === "volume" && {
                 initial: volume,
-                hint: `Under its own name, the volume gets its labels and its policy back.${together}`,
+                hint: "Under its own name, the volume gets its labels and its policy back, and the rest of its group is restored too. If that name is in use again, choose another.",
               }),
           },
         },

@@ -14,7 +14,8 @@ export interface VolumeRow {
   /** Set if a running container writes to it and it has no policy. */
   unprotected?: VolumeStatus;
   users: Container[];
-  hasService?: boolean;
+  /** The names of the services that mount it, even without a task. */
+  services?: string[];
 }
 
 export function isVolume(status: VolumeStatus | undefined): boolean {
@@ -48,7 +49,7 @@ export function volumeRows(
     return {
       id: isAmbiguous ? `${node}/${name}` : name,
       volume,
-      hasService: isOfService(name, services),
+      services: servicesMounting(name, services),
       name,
       node,
       status: statuses.find((each) => each.Name === name),
@@ -81,26 +82,27 @@ export function removedRows(removed: VolumeStatus[]): VolumeRow[] {
   }));
 }
 
-export function rowState({ status, unprotected, users, hasService }: VolumeRow): State {
+export function rowState({ status, unprotected, users, services }: VolumeRow): State {
   if (isRemoved(status)) return { tone: "off", text: "Removed" };
   if (status) return volumeState(status);
   if (unprotected) return { tone: unprotected.LastError ? "bad" : "warn", text: "Unprotected" };
   if (users.length > 0) return { tone: "ok", text: "In use" };
-  return { tone: "off", text: hasService ? "Kept for a service" : "Unused" };
+  return { tone: "off", text: services?.length ? "Kept for a service" : "Unused" };
 }
 
-/** Whether a service mounts the volume, even a stopped one. A template in a mount's source matches any text. */
-function isOfService(name: string, services: Service[]): boolean {
-  return services.some(({ Spec }) =>
+/** A template in a mount's source matches any text. */
+function servicesMounting(name: string, services: Service[]): string[] {
+  const mounting = services.filter(({ Spec }) =>
     Spec.TaskTemplate.ContainerSpec.Mounts?.some(({ Source = "" }) => {
       const [first = "", ...rest] = Source.split(/\{\{.*\}\}/);
       return rest.length > 0 ? name.startsWith(first) && name.endsWith(rest.join("")) : name === first;
     }),
   );
+  return mounting.map(({ Spec }) => Spec.Name);
 }
 
-export function isPrunable({ volume, status, unprotected, users, hasService }: VolumeRow): boolean {
-  const isUsed = users.length > 0 || hasService;
+export function isPrunable({ volume, status, unprotected, users, services }: VolumeRow): boolean {
+  const isUsed = users.length > 0 || !!services?.length;
   // As for the engine's prune: a plugin's storage or a device may have users elsewhere.
   const isPlain = volume?.Driver === "local" && Object.keys(volume.Options ?? {}).length === 0;
   const isKept = ["io.drover.lock", "io.drover.system"].some((key) => volume?.Labels?.[key] === "true");

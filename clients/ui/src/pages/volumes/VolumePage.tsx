@@ -116,7 +116,11 @@ function Snapshots({
   );
 }
 
-function Summary({ row: { volume, node, status, unprotected, users } }: { row: VolumeRow }): ReactElement {
+function Summary({
+  row: { volume, node, status, unprotected, users, services },
+}: {
+  row: VolumeRow;
+}): ReactElement {
   const { LastError, Protect } = status ?? unprotected ?? {};
   const replicas = status?.Replicas.map(({ Node, SyncedAt }) => (
     <div key={Node}>
@@ -132,6 +136,7 @@ function Summary({ row: { volume, node, status, unprotected, users } }: { row: V
       <Facts
         rows={[
           ["Node", node && <Link href={linkTo("nodes", node)}>{node}</Link>],
+          ["Services", services?.[0] && services.join(", ")],
           ["Driver", volume?.Driver],
           ["Created", volume && <Time value={volume.CreatedAt} />],
           ["Replicas", status && (replicas?.[0] ? replicas : <None>None</None>)],
@@ -179,14 +184,16 @@ function Details({ row }: { row: VolumeRow }): ReactElement {
         canHavePolicy && editPolicy(name, status, targets),
         canHavePolicy && isOfEngine && others.length > 0 && actions.moveVolume(name, others),
         status && actions.verifyVolume(name, status),
-        isOfEngine && actions.removeVolume(id, !!status),
+        isOfEngine && actions.removeVolume(row),
       ]}
     >
       <PageTabs
         tabs={{
           Summary: <Summary row={row} />,
           Snapshots: canHavePolicy && <Snapshots row={row} />,
-          Backups: status?.Policy["io.drover.backup.target"] && <Snapshots row={row} ofTarget />,
+          Backups: (status?.Policy["io.drover.backup.target"] || (status && targets?.[0])) && (
+            <Snapshots row={row} ofTarget />
+          ),
         }}
       />
     </Page>
