@@ -2,6 +2,8 @@
 
 #include <criterion/criterion.h>
 
+#include "test/golden.h"
+
 #include "base/api_error.h"
 
 namespace {
@@ -59,4 +61,13 @@ Test(shared_settings, a_web_url_that_stays_on_the_former_port_is_noticed) {
   cr_expect(isLeftBehind("0.0.0.0:9444", "https://ui.example:8443/"));
   cr_expect_not(isLeftBehind("0.0.0.0:8443", "https://ui.example:8443/"));
   cr_expect_not(isLeftBehind("0.0.0.0:9444", "https://ui.example"));
+}
+
+Test(shared_settings, a_stored_change_that_awaits_its_confirmation_opens_whole) {
+  cluster::ObjectVersion stored;
+  stored.value = test::golden("object_cluster_settings.json");
+  const proxy::SharedSettings settings = proxy::decodeSharedSettings("", stored).value();
+  cr_expect_eq(settings.at(1'799'399'999).at("web_listen"), "0.0.0.0:9443");
+  cr_expect_eq(settings.at(1'799'400'000).at("web_listen"), "0.0.0.0:8443");
+  test::expectGolden("object_cluster_settings.json", proxy::encodeSharedSettings(settings));
 }

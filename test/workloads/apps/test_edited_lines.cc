@@ -2,6 +2,8 @@
 
 #include <criterion/criterion.h>
 
+#include "test/golden.h"
+
 namespace {
 
 const std::string uneditedFile = "services:\n  web:\n    image: app:1\n    ports: [80]\n";
@@ -65,4 +67,13 @@ Test(edited_lines, the_same_line_of_another_service_is_no_substitute) {
   cr_expect_eq(
       undoneBy(edited, "services:\n web: # site\n  labels:\n   io.drover.lb.a.host: a.example"),
       "");
+}
+
+Test(edited_lines, a_stored_edit_still_protects_its_lines) {
+  const std::string file = "object_edited_revision.json";
+  const apps::Source edited = afterEdit(sourceWithFile(uneditedFile), uneditedFile + hostLines);
+  test::expectGolden(file, apps::encode(apps::Content{edited, {}}));
+  const apps::Source stored = apps::decodeContent(test::golden(file)).value().source;
+  cr_expect_eq(undoneBy(stored, uneditedFile + "    labels:\n      a: b\n"),
+               "lack line 6 of the stored compose.yaml");
 }
