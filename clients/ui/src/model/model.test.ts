@@ -190,9 +190,16 @@ describe("states", () => {
   });
 
   test("the volumes of a service without tasks are never pruned", () => {
-    const volumes = ["shop_data", "db-2-files", "db-2"].map((Name) => ({ Name, Driver: "local" }) as Volume);
-    const Mounts = [{ Source: "shop_data" }, { Source: "db-{{.Task.Slot}}-files" }, { Target: "/anonymous" }];
-    const stopped = { Spec: { TaskTemplate: { ContainerSpec: { Mounts } } } } as Service;
+    const volumes = ["shop_data", "db-2-files", "db-2", "kv-1"].map(
+      (Name) => ({ Name, Driver: "local" }) as Volume,
+    );
+    const Mounts = [
+      { Source: "shop_data" },
+      { Source: "db-{{.Task.Slot}}-files" },
+      { Source: "{{.Service.Name}}-{{.Task.Slot}}" },
+      { Target: "/anonymous" },
+    ];
+    const stopped = { Spec: { Name: "kv", TaskTemplate: { ContainerSpec: { Mounts } } } } as Service;
     const prunable = volumeRows(volumes, [], [], [stopped]).filter(isPrunable);
     expect(prunable.map((row) => row.id)).toEqual(["db-2"]);
   });

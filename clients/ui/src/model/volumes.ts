@@ -43,13 +43,16 @@ export function volumeRows(
   const mounts = containers.flatMap((container) =>
     (container.Mounts ?? []).map(({ Name }) => ({ Name, container })),
   );
+  const serviceMounts = mountsOf(services);
   const users = groupBy(mounts, (each) => each.Name);
   const rowOf = (name: string, node: string | undefined, volume?: Volume): VolumeRow => {
     const isAmbiguous = (byName.get(name)?.length ?? 0) > 1;
     return {
       id: isAmbiguous ? `${node}/${name}` : name,
       volume,
-      services: servicesMounting(name, services),
+      services: [
+        ...new Set(serviceMounts.filter(({ names }) => names.test(name)).map((each) => each.service)),
+      ],
       name,
       node,
       status: statuses.find((each) => each.Name === name),
@@ -90,15 +93,23 @@ export function rowState({ status, unprotected, users, services }: VolumeRow): S
   return { tone: "off", text: services?.length ? "Kept for a service" : "Unused" };
 }
 
-/** A template in a mount's source matches any text. */
-function servicesMounting(name: string, services: Service[]): string[] {
-  const mounting = services.filter(({ Spec }) =>
-    Spec.TaskTemplate.ContainerSpec.Mounts?.some(({ Source = "" }) => {
-      const [first = "", ...rest] = Source.split(/\{\{.*\}\}/);
-      return rest.length > 0 ? name.startsWith(first) && name.endsWith(rest.join("")) : name === first;
-    }),
+/** A slot matches one word, and a template whose value is not known here matches any text. */
+function namesOfSource(source: string, service: string): RegExp {
+  const parts = source.replace(/\{\{\s*\.Service\.Name\s*\}\}/g, () => service).split(/(\{\{.*?\}\})/);
+  const patternOf = (part: string) => {
+    if (!part.startsWith("{{")) return part.replace(/\W/g, "\\$&");
+    return /^\{\{\s*\.Task\.Slot\s*\}\}$/.test(part) ? "\\w+" : ".*";
+  };
+  return new RegExp(`^${parts.map(patternOf).join("")}$`);
+}
+
+function mountsOf(services: Service[]): { service: string; names: RegExp }[] {
+  return services.flatMap(({ Spec: { Name, TaskTemplate } }) =>
+    (TaskTemplate.ContainerSpec.Mounts ?? []).map(({ Source = "" }) => ({
+      service: Name,
+      names: namesOfSource(Source, Name),
+    })),
   );
-  return mounting.map(({ Spec }) => Spec.Name);
 }
 
 export function isPrunable({ volume, status, unprotected, users, services }: VolumeRow): boolean {
