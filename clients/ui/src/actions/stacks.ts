@@ -1,4 +1,4 @@
-import { ApiError, get, path, post, remove } from "../api/client";
+import { ApiError, get, messageOf, path, post, remove } from "../api/client";
 import type { Container, Network, Service, Volume } from "../api/types";
 import { docker } from "../model/commands";
 import { sentence } from "../model/format";
@@ -144,7 +144,10 @@ export function removeStack(stack: Stack): Action {
         own.filter((each) => !isAmbiguous(each)),
         (each) => each.Name,
         removeWhenUnused,
-      );
+      ).catch((error: unknown) => {
+        const hint = "Remove the others under Volumes.";
+        throw new Error(`The stack is removed, but not all of its volumes. ${hint}\n${messageOf(error)}`);
+      });
       const kept = own.filter(isAmbiguous).map(({ Name, Node }) => `${Node?.Name}/${Name}`);
       if (kept.length === 0) return undefined;
       throw new Error(

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { Change, Plan, Question, Stack as StackRecord, TemplateSummary } from "../api/drover";
-import type { Service } from "../api/types";
+import type { Container, Service } from "../api/types";
 import { categoriesOf, isInlineImage, isWebLink, searchTemplates } from "./catalog";
 import {
   answerChanges,
@@ -150,4 +150,9 @@ test("an edit keeps the variables that came from a shell, and the choice of env 
     EnvFiles: [],
     Environment: { PASSWORD: "a" },
   });
+});
+
+test("the tasks that a removed stack has left on a dead node are no stack", () => {
+  const Labels = { "com.docker.stack.namespace": "notes", "com.docker.swarm.service.name": "notes_web" };
+  expect(stacksOf([], [{ Labels } as unknown as Container], [])).toEqual([]);
 });

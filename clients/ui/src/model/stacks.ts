@@ -6,6 +6,7 @@ import {
   containerState,
   isProblem,
   projectLabel,
+  serviceLabel,
   serviceState,
   stackLabel,
   stackOf,
@@ -44,7 +45,9 @@ export function stacksOf(services: Service[], containers: Container[], records: 
   const byName = new Map(records.map((each) => [each.Name, each]));
   const byService = groupBy(services, (each) => each.Spec.Labels?.[stackLabel]);
   const byContainer = groupBy(containers, stackOf);
-  return [...new Set([...byService.keys(), ...byContainer.keys(), ...byName.keys()])].map((name) => {
+  // The tasks of a removed stack are listed for as long as their node is down.
+  const projects = containers.flatMap((each) => (serviceLabel in each.Labels ? [] : (stackOf(each) ?? [])));
+  return [...new Set([...byService.keys(), ...projects, ...byName.keys()])].map((name) => {
     const stack = { name, services: byService.get(name) ?? [], containers: byContainer.get(name) ?? [] };
     const record = byName.get(name);
     // "docker stack rm" leaves the record.
