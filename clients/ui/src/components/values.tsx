@@ -44,7 +44,12 @@ export function Middle({ text }: { text: string }): ReactElement {
 
 export function Copyable({ text, shown = text }: { text: string; shown?: string }): ReactElement {
   return (
-    <button type="button" className="copyable" aria-label={`Copy ${shown}`} onClick={() => copy(text)}>
+    <button
+      type="button"
+      className="copyable"
+      aria-description="Copies this value"
+      onClick={() => copy(text)}
+    >
       <Middle text={shown} />
     </button>
   );
