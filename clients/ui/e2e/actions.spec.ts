@@ -309,7 +309,7 @@ test("a removed volume is restored while a new one has its name", async ({ page 
   await submit(page, "Restore to a new volume");
   await expect(dialogOf(page).getByRole("alert")).toContainText("gone");
   await submit(page, "Restore to a new volume", { "Name of the new volume": "back" });
-  await expect(dialogOf(page)).toContainText(/restored/i);
+  await expect(dialogOf(page)).toContainText("Restored snapshot");
   expect(await inVolume("back", "cat /data/file")).toBe("orders");
   await docker("volume", "rm", "gone", "back");
 });
