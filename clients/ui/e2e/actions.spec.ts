@@ -435,7 +435,19 @@ test("a project restarts in the order of its dependencies, without its one-off c
   const file = testInfo.outputPath("compose.yaml");
   const vpn = { image: "busybox", command: ["sh", "-c", "trap 'sleep 2; exit' TERM; sleep 1d & wait"] };
   const app = { image: "busybox", init: true, command: "sleep 1d", network_mode: "service:vpn" };
-  writeFileSync(file, JSON.stringify({ services: { vpn, app } }));
+  const db = {
+    image: "busybox",
+    init: true,
+    command: ["sh", "-c", "sleep 3; httpd -f -h /etc"],
+    healthcheck: { test: "wget -qO- 127.0.0.1/hostname", interval: "1s", retries: 60 },
+  };
+  const web = {
+    image: "busybox",
+    init: true,
+    command: ["sh", "-c", "wget -qO- db/hostname && echo connected; sleep 1d"],
+    depends_on: { db: { condition: "service_healthy" } },
+  };
+  writeFileSync(file, JSON.stringify({ services: { vpn, app, db, web } }));
   const compose = (...args: string[]) =>
     execFileSync(`${tools}/cli-plugins/docker-compose`, ["-p", "tunnel", "-f", file, ...args], {
       env: { ...process.env, DOCKER_HOST: socketOf(1) },
@@ -450,6 +462,7 @@ test("a project restarts in the order of its dependencies, without its one-off c
   await complete(page, "Restart");
   expect(await docker("exec", "tunnel-app-1", "ip", "address")).toContain("eth0");
   expect(await inspect("container", "once", ".State.StartedAt")).toBe(started);
+  await expect.poll(async () => (await docker("logs", "tunnel-web-1")).match(/connected/g)?.length).toBe(2);
   compose("down", "--remove-orphans");
 });
 

@@ -1,20 +1,41 @@
 import { ApiError, get, messageOf, path, post, remove } from "../api/client";
-import type { Container, Network, Service, Volume } from "../api/types";
+import type { Container, ContainerDetails, Network, Service, Volume } from "../api/types";
 import { docker } from "../model/commands";
 import { sentence } from "../model/format";
-import { isOneOff, startOrder } from "../model/projectOrder";
+import { dependenciesOf, isOneOff, meets, startOrder } from "../model/projectOrder";
 import { isProject, type Stack } from "../model/stacks";
 import { containerName, projectLabel, stackLabel } from "../model/states";
-import { action, forEach, type Action } from "./action";
+import { action, forEach, type Action, type Context } from "./action";
 import { changeContainers } from "./containers";
+
+async function awaitCondition(dependency: Container, condition: string): Promise<void> {
+  const isMet = async () =>
+    meets(condition, (await get<ContainerDetails>(path`/containers/${dependency.Id}/json`)).State);
+  try {
+    while (!(await isMet())) await new Promise((resolve) => setTimeout(resolve, 500));
+  } catch (error) {
+    throw new Error(`It depends on ${containerName(dependency)}, but ${messageOf(error)}.`, { cause: error });
+  }
+}
 
 async function changeInOrder(
   verb: "start" | "stop" | "restart",
   containers: Container[],
+  progress?: Context["progress"],
 ): Promise<undefined> {
   const groups = startOrder(containers);
-  for (const group of verb === "stop" ? groups.toReversed() : groups)
-    await forEach(group, containerName, ({ Id }) => post(path`/containers/${Id}/${verb}`));
+  const started: Container[] = [];
+  for (const group of verb === "stop" ? groups.toReversed() : groups) {
+    await forEach(group, containerName, async (container) => {
+      for (const { service, condition } of verb === "stop" ? [] : dependenciesOf(container)) {
+        progress?.(`Waiting for ${service}`);
+        for (const each of started.filter(({ Labels }) => Labels["com.docker.compose.service"] === service))
+          await awaitCondition(each, condition);
+      }
+      await post(path`/containers/${container.Id}/${verb}`);
+    });
+    started.push(...group);
+  }
   return undefined;
 }
 
@@ -27,11 +48,11 @@ export function changeProject(verb: "start" | "stop" | "restart", stack: Stack):
     ...change,
     title: `${change.label} ${stack.name}`,
     description:
-      verb === "start"
-        ? "The containers start in the order of depends_on, without waiting for its conditions."
-        : undefined,
+      verb === "stop"
+        ? undefined
+        : "Each container waits for its depends_on. Keep this page open until all have started.",
     command: () => docker("compose -p", stack.name, verb),
-    run: () => changeInOrder(verb, containers),
+    run: (_, { progress }) => changeInOrder(verb, containers, progress),
   };
 }
 

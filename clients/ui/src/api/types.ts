@@ -76,10 +76,12 @@ export interface ContainerDetails {
   Mounts: Mount[] | null;
   NetworkSettings: { Networks: Endpoints | null };
   State: {
+    Status: string;
+    ExitCode: number;
     OOMKilled: boolean;
     Error: string;
     StartedAt: string;
-    Health?: { Log: Probe[] | null };
+    Health?: { Status: string; Log: Probe[] | null };
   };
 }
 
