@@ -374,7 +374,7 @@ test("an image is removed, and a failed pull says why", async ({ page }) => {
     "team/stopped:1",
   );
   await page.goto("images");
-  await expect((await fromMenu(page, "Prune")).locator(".affected")).toContainText("team/tool:1");
+  await expect((await fromMenu(page, "Prune")).locator(".affected")).toContainText("team/tool:1 on ");
   await complete(page, "Prune");
   await expect(row(page, "team/tool")).toHaveCount(0);
   await expect(row(page, "team/stopped")).toBeVisible();

@@ -22,14 +22,14 @@ export const pull = action({
 });
 
 // Only droverd knows which images the services and the stored revisions need.
-export function pruneImages(withoutContainer: Image[]): Action {
+export function pruneImages(withoutContainer: string[]): Action {
   return action({
     label: "Prune",
     permission: "manage",
     title: "Remove unused images",
     description:
-      "Each node removes the images that none of its containers uses. Two copies stay of each image that a service or a stack's revision needs. One that no registry has cannot be pulled again. No container uses these:",
-    affected: withoutContainer.flatMap(namesOf),
+      "No container on their node uses these images. They are removed, except for two copies of each that a service or a stack's revision needs. One that no registry has cannot be pulled again.",
+    affected: withoutContainer,
     isDangerous: true,
     command: () => docker("image prune --all"),
     run: () => post("/images/prune", { query: { filters: { dangling: ["false"] } } }).then(() => undefined),

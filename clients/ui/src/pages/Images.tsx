@@ -14,7 +14,7 @@ import { groupBy } from "../model/stacks";
 import { isUp } from "../model/states";
 
 /** The merged list does not say where an image is, so each node's list is read too. */
-function useNodesOf(): (image: Image) => string[] {
+function useImagesOfNodes(): [node: string, images: Image[] | undefined][] {
   const nodes = (useNodes().data ?? [])
     .filter(isUp)
     .map((node) => node.Description.Hostname)
@@ -25,14 +25,16 @@ function useNodesOf(): (image: Image) => string[] {
       queryFn: () => get<Image[]>("/images/json", { query: { filters: { node: [node] } } }),
     })),
   });
-  const names = lists.map((list) => new Set(list.data?.flatMap(namesOf)));
-  return (image) => nodes.filter((_, index) => namesOf(image).some((name) => names[index]?.has(name)));
+  return nodes.map((node, index) => [node, lists[index]?.data]);
 }
 
 export default function Images(): ReactElement {
   const images = useRead<Image[]>("image", "/images/json");
   const containers = useContainers(true).data;
-  const nodesOf = useNodesOf();
+  const ofNodes = useImagesOfNodes();
+  const names = ofNodes.map(([node, list]) => [node, new Set(list?.flatMap(namesOf))] as const);
+  const nodesOf = (image: Image) =>
+    names.flatMap(([node, known]) => (namesOf(image).some((name) => known.has(name)) ? node : []));
   // An image has different IDs in the engine's two image stores, so its names count too.
   const byId = groupBy(containers ?? [], (each) => each.ImageID);
   const byName = groupBy(containers ?? [], (each) =>
@@ -42,7 +44,20 @@ export default function Images(): ReactElement {
     new Set(
       [byId.get(image.Id), ...namesOf(image).map((name) => byName.get(name))].flatMap((each) => each ?? []),
     ).size;
-  const prune = containers && images.data && pruneImages(images.data.filter((image) => usersOf(image) === 0));
+  // Each node prunes by its own containers, and two nodes can have different images of one name.
+  const unusedOn = (node: string | undefined, list: Image[] = []) =>
+    list
+      .filter(({ Id }) => !byId.get(Id)?.some((each) => !node || each.Node?.Name === node))
+      .flatMap(namesOf)
+      .map((name) => (node ? `${name} on ${node}` : name));
+  const isComplete = containers && images.data && ofNodes.every(([, list]) => list);
+  const prune =
+    isComplete &&
+    pruneImages(
+      ofNodes.length > 0
+        ? ofNodes.flatMap((each) => unusedOn(...each)).sort(compareText)
+        : unusedOn(undefined, images.data),
+    );
   return (
     <Page title="Images" filter="Filter, or node:" primary={pull} actions={[prune]}>
       <Loaded query={images}>
