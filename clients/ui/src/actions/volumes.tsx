@@ -36,10 +36,13 @@ function removeVolumes(ids: string[]): Pick<Action, "isDangerous" | "affected" |
   };
 }
 
-export function removeVolume({ id, status, services = [] }: VolumeRow): Action {
-  const loss = status
-    ? "The volume's data is deleted. Its snapshots are kept for a limited time, and its backups stay. To find them, select Removed in the list of volumes."
-    : "The volume's data is deleted, and it has no snapshot or backup.";
+export function removeVolume({ id, node, status, services = [] }: VolumeRow): Action {
+  // The status may be that of another node's volume of this name.
+  const isOwn = status?.State === "shared" || status?.Home === node;
+  const loss =
+    isOwn && (status?.LastSnapshot || status?.LastBackup)
+      ? "The volume's data is deleted. Its snapshots are kept for a limited time, and its backups stay. To find them, select Removed in the list of volumes."
+      : "The volume's data is deleted. No snapshot or backup of it is known.";
   return {
     label: "Remove",
     permission: "deploy",
