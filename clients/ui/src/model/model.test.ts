@@ -178,6 +178,7 @@ describe("states", () => {
       volume("twice", "b"),
       volume("locked", "a", { "io.drover.lock": "true" }),
       volume("free", "a"),
+      volume("one", "a", { "io.drover.lock": "1" }),
       volume("system", "a", { "io.drover.system": "true" }),
       { ...volume("plugin", "a"), Driver: "nas" },
       { ...volume("device", "a"), Options: { type: "nfs" } },

@@ -116,6 +116,8 @@ export function isPrunable({ volume, status, unprotected, users, services }: Vol
   const isUsed = users.length > 0 || !!services?.length;
   // As for the engine's prune: a plugin's storage or a device may have users elsewhere.
   const isPlain = volume?.Driver === "local" && Object.keys(volume.Options ?? {}).length === 0;
-  const isKept = ["io.drover.lock", "io.drover.system"].some((key) => volume?.Labels?.[key] === "true");
+  const isKept = ["io.drover.lock", "io.drover.system"].some(
+    (key) => !/^(0|f|false|no|off)$/i.test(volume?.Labels?.[key] ?? "false"),
+  );
   return isPlain && !status && !unprotected && !isUsed && !isKept;
 }
