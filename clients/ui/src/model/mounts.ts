@@ -27,9 +27,11 @@ export function mountLines(text: string): string[] {
     .map(splitMount)
     .map((each) => ({ ...each, source: each.source.trim(), target: each.target.trim() }))
     .filter((each) => each.source || each.target);
-  for (const [index, { source, target }] of mounts.entries()) {
+  for (const [index, { source, target, options }] of mounts.entries()) {
     if (!isDirectory(source) && !/^[a-z0-9][\w.-]*$/i.test(source))
       throw new Error(`The mount of “${source}” needs the name of a volume, or a path on the host.`);
+    if (options.some((each) => each.startsWith("/")))
+      throw new Error(`The mount of “${source}” has two paths. Enter the name and the path without a colon.`);
     if (!/^[/$]/.test(target))
       throw new Error(`The mount of “${source}” needs an absolute path, such as /data.`);
     if (mounts.findIndex((each) => each.target === target) < index)
