@@ -10,6 +10,7 @@ import {
   type ReactElement,
   type ReactNode,
 } from "react";
+import { may } from "../api/identity";
 import { saveFile } from "../api/operations";
 import { useParameter } from "../app/location";
 import { count, shortName } from "../model/format";
@@ -196,7 +197,11 @@ export default function LogView({ name, source, showsSource = true }: LogViewPro
       {logs.state === "opening" && <Skeleton />}
       {logs.state !== "opening" && lines.length === 0 && (
         <Empty
-          text={all.length > 0 ? `No line contains “${search}”.` : "There is no output in this time range."}
+          text={
+            all.length > 0
+              ? `No line contains “${search}”.`
+              : `There is no output in this time range.${may("admin") ? "" : " Only admins see that of protected containers."}`
+          }
         />
       )}
       <div
