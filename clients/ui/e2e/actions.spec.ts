@@ -153,7 +153,7 @@ test("the keyboard filters, moves, opens logs and scales", async ({ page }) => {
   await page.goto("containers");
   await row(page, "shop_db.1").waitFor();
   await page.keyboard.press("/");
-  await page.keyboard.type("stack:shop state:running db\njl");
+  await page.keyboard.type("stack:shop state:running shop_db\njl");
   await expect(page.getByRole("log")).toContainText("accept connections");
   await page.keyboard.press("Control+k");
   await page.keyboard.type("scale shop_web 4");
