@@ -91,7 +91,7 @@ export function review(
 }
 
 function originOf({ Git, Revision }: StackRecord): string {
-  if (Git) return `Read-only, from ${Git.URL}${Git.Ref && `#${Git.Ref}`} at ${Git.Commit.slice(0, 7)}`;
+  if (Git) return `Read-only, from ${Git.URL}${Git.Ref && `#${Git.Ref}`}; revision ${Revision}`;
   return Revision > 0
     ? `Revision ${Revision}`
     : "Generated from the services. Deploy it to create the first revision.";
