@@ -160,7 +160,7 @@ export function removeStack(stack: Stack): Action {
       );
       // Another host may have had its own project of this name.
       const isAmbiguous = ({ Name, Labels }: Volume) =>
-        Labels?.[stackLabel] !== name && own.filter((each) => each.Name === Name).length > 1;
+        Labels?.[stackLabel] !== name && (Volumes ?? []).filter((each) => each.Name === Name).length > 1;
       await forEach(
         own.filter((each) => !isAmbiguous(each)),
         (each) => each.Name,
