@@ -207,9 +207,9 @@ def test_a_stack_has_to_fit_the_node_of_the_projects_volume(cluster, tmp_path):
     other = next(each for each in cluster if each.name != home)
     other.direct.post("/volumes/create", {"Name": "kept_data"})
     wait_until(lambda: plan().status == 409)
-    assert f"node.hostname == {home}" in plan().message
-    assert plan(elsewhere.replace("!=", "==")).status == 200
-    other.direct.call("DELETE", "/volumes/kept_data")
+    assert f"docker volume rm {other.name}/kept_data" in plan().message
+    assert plan(elsewhere.replace("!=", "==")).status == 409
+    other.docker("volume", "rm", f"{other.name}/kept_data")
     wait_until(lambda: plan().status == 200)
     two.docker("node", "update", "--availability=pause", home)
     wait_until(lambda: plan().status == 400)

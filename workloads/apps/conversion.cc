@@ -1,6 +1,7 @@
 #include "workloads/apps/conversion.h"
 
 #include <algorithm>
+#include <format>
 #include <vector>
 
 #include "base/api_error.h"
@@ -166,28 +167,23 @@ void requireHealthy(const ProjectContainer& container) {
                                   "health check, and run \"docker compose up -d\" first");
 }
 
-// A task takes a volume of the right name on any node, such as one that an earlier run has left.
-void requireOwnVolumes(const catalog::Context& c, const std::string& service,
-                       const ProjectContainer& container,
+// Once the containers are gone, nothing tells a volume from one of its name on another node, such
+// as one that an earlier run has left. A constraint does not help, because the volume is chosen
+// first.
+void requireOwnVolumes(const catalog::Context& c, const ProjectContainer& container,
                        const std::vector<ProjectContainer>& all) {
-  for (std::string each : base::texts(JsonEdit(service)["TaskTemplate.Placement"], "Constraints")) {
-    std::erase(each, ' ');
-    if (each == "node.hostname==" + container.node.name ||
-        each == "node.id==" + std::string(container.node.id.text()))
-      return;
-  }
   for (const std::string& volume : container.volumes) {
     for (const cluster::NodeId& holder : c.objects.holders(docker::ObjectKind::volume, volume)) {
       const auto usesThatCopy = [&](const ProjectContainer& each) {
         return each.node.id == holder && each.service == container.service;
       };
       if (std::ranges::any_of(all, usesThatCopy)) continue;
+      const std::optional<cluster::Node> other = c.locator.node(holder);
       throw base::ApiError(
           409,
-          ("another node has a volume " + volume)
-              .append(" too, on which service " + container.service)
-              .append(" could start with other data; add \"node.hostname == " + container.node.name)
-              .append("\" to its deploy.placement.constraints"));
+          std::format("node {0} has a volume {1} too, on which service {2} could start with "
+                      "other data; save what you need of it, and run \"docker volume rm {0}/{1}\"",
+                      other ? other->name : std::string(holder.text()), volume, container.service));
     }
   }
 }
@@ -287,7 +283,7 @@ base::Task<> refuseDifferentProject(const Site& site, std::string project,
     requireSameDeployKeys(service->second, each);
     requireSameRoutePorts(service->second, each, image.body);
     requireHealthy(each);
-    requireOwnVolumes(c, service->second, each, containers);
+    requireOwnVolumes(c, each, containers);
     requireRemovable(each);
     requireSameNetworks(service->second, each);
     requireUnusedByOthers(c, project, each);
