@@ -166,13 +166,17 @@ function Summary({
 
 function Details({ row }: { row: VolumeRow }): ReactElement {
   const { id, name, status } = row;
-  const nodes = (useNodes().data ?? []).filter(isUp).map((node) => node.Description.Hostname);
+  const members = useNodes().data ?? [];
+  const nodes = members.filter(isUp).map((node) => node.Description.Hostname);
   const targets = useBackupTargets();
   const others = nodes.filter((node) => node !== row.node).sort();
   const isOfEngine = isVolume(status ?? row.unprotected);
   const canHavePolicy = useIsClustered() === true && id === name && (isOfEngine || !!status);
   const needsHome =
     status && isOfEngine && (status.State === "lost" || (nodes.length > 0 && !nodes.includes(status.Home)));
+  // A server that has joined again with an empty disk has the name of the node that it was.
+  const mayNeedHome =
+    status && isOfEngine && members.some((each) => !isUp(each) && each.Description.Hostname === status.Home);
   return (
     <Page
       title={name}
@@ -181,6 +185,7 @@ function Details({ row }: { row: VolumeRow }): ReactElement {
         needsHome ? actions.promoteReplica(status) : canHavePolicy && actions.takeSnapshot(name, status)
       }
       actions={[
+        !needsHome && mayNeedHome && actions.promoteReplica(status),
         canHavePolicy && editPolicy(name, status, targets),
         canHavePolicy && isOfEngine && others.length > 0 && actions.moveVolume(name, others),
         status && actions.verifyVolume(name, status),
