@@ -466,6 +466,28 @@ test("a project restarts in the order of its dependencies, without its one-off c
   compose("down", "--remove-orphans");
 });
 
+test("the removal of a stack spares another node's volume of the same name", async ({ page }, testInfo) => {
+  const file = testInfo.outputPath("compose.yaml");
+  const web = { image: "busybox", volumes: ["data:/data"], deploy: { replicas: 0 } };
+  writeFileSync(file, JSON.stringify({ version: "3.9", services: { web }, volumes: { data: {} } }));
+  await docker("stack", "deploy", "--detach", "--resolve-image=never", "-c", file, "moved");
+  const create = (host: number, ...options: string[]) => {
+    const engine = socketOf(host).replace("drover.sock", "docker.sock");
+    execFileSync(`${tools}/bin/docker`, ["--host", engine, "volume", "create", ...options, "moved_data"]);
+  };
+  create(1);
+  create(3, "--label=com.docker.compose.project=moved");
+  const copies = async () => (await docker("volume", "ls", "-q")).match(/moved_data/g)?.length;
+  await expect.poll(copies).toBe(2);
+
+  await page.goto("stacks/moved");
+  await (await fromMenu(page, "Remove")).getByLabel("Also remove its volumes").check();
+  await submit(page, "Remove", confirming("moved"));
+  await expect(dialogOf(page).getByRole("alert")).toContainText(`${nodeName(3)}/moved_data`);
+  await docker("volume", "rm", `${nodeName(1)}/moved_data`);
+  await docker("volume", "rm", `${nodeName(3)}/moved_data`);
+});
+
 test("a Compose project is stopped and removed, and so is a stack", async ({ page }) => {
   await sleeper(
     "blog-web-1",
