@@ -244,7 +244,7 @@ void Checks::warnOfReplacedImage(const std::string& name, const std::string& run
           "service " + name + ": image " + image +
           " has been pulled or built since its tasks started, and new tasks "
           "get that one; to keep the present one, pin its digest in the Compose file");
-    return;
+    if (markedImageOf(before).empty()) return;
   }
   if (markedImageOf(before).empty() || image != plainText(before[imagePath]) ||
       marked == markedImageOf(before) ||
