@@ -17,7 +17,16 @@ export default defineConfig({
   projects: [
     { name: "journey", testMatch: "journey.spec.ts" },
     { name: "screens", testMatch: "screens.spec.ts" },
-    { name: "actions", testMatch: ["actions.spec.ts", "providers.spec.ts", "forms.spec.ts", "edit.spec.ts"] },
+    {
+      name: "actions",
+      testMatch: [
+        "actions.spec.ts",
+        "projects.spec.ts",
+        "providers.spec.ts",
+        "forms.spec.ts",
+        "edit.spec.ts",
+      ],
+    },
     { name: "catalog", testMatch: "catalog.spec.ts" },
     { name: "faults", testMatch: ["faults.spec.ts", "status.spec.ts"] },
     { name: "speed", testMatch: "speed.spec.ts" },

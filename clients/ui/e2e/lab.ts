@@ -36,6 +36,11 @@ export function docker(...args: string[]): Promise<string> {
   return dockerAt(1, ...args);
 }
 
+export const inspect = (kind: string, name: string, field: string) =>
+  docker(kind, "inspect", "--format", `{{${field}}}`, name);
+export const sleeper = (name: string, ...options: string[]) =>
+  docker("run", "-d", "--init", "--name", name, ...options, "busybox", "sleep", "1d");
+
 /** Runs `docker drover` against host 1, and returns its output. */
 export function drover(...args: string[]): string {
   const env = { ...process.env, DOCKER_HOST: socketOf(1) };
