@@ -3,7 +3,7 @@
 import type { StackFiles } from "../api/drover";
 import type { Container, Texts } from "../api/types";
 import { readValue } from "./composeValues";
-import { isOneOff } from "./projectOrder";
+import { dependenciesOf, isOneOff } from "./projectOrder";
 import { groupBy } from "./stacks";
 import { filesOfService, keysOf } from "./stackSettings";
 
@@ -11,8 +11,8 @@ export type Source = Pick<StackFiles, "ComposeFiles" | "Files">;
 
 function isAwaited(service: string, all: Container[]): boolean {
   return all
-    .flatMap(({ Labels }) => Labels["com.docker.compose.depends_on"]?.split(",") ?? [])
-    .some((each) => each.startsWith(`${service}:service_completed_successfully`));
+    .flatMap(dependenciesOf)
+    .some((each) => each.service === service && each.condition === "service_completed_successfully");
 }
 
 export function isStopped(containers: Container[]): boolean {
