@@ -28,7 +28,7 @@ export function pruneImages(withoutContainer: string[]): Action {
     permission: "manage",
     title: "Remove unused images",
     description:
-      "No container on their node uses these images. They are removed, except for two copies of each that a service or a stack's revision needs. One that no registry has cannot be pulled again.",
+      "No container uses these images on the nodes that store them. They are removed, except for two copies of each that a service or a stack's revision needs. One that no registry has cannot be pulled again.",
     affected: withoutContainer,
     isDangerous: true,
     command: () => docker("image prune --all"),

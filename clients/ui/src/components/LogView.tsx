@@ -200,7 +200,7 @@ export default function LogView({ name, source, showsSource = true }: LogViewPro
           text={
             all.length > 0
               ? `No line contains “${search}”.`
-              : `There is no output in this time range.${may("admin") ? "" : " Only admins see that of protected containers."}`
+              : `There is no output in this time range.${may("admin") ? "" : " Only admins can see the output of protected containers."}`
           }
         />
       )}
