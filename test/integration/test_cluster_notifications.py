@@ -122,6 +122,28 @@ def test_a_retry_waits_as_long_as_the_receiver_asks(start_node, tmp_path):
 
 
 @pytest.mark.slow
+def test_every_node_warns_of_a_target_that_has_missed_an_event(start_node, tmp_path):
+    one, two = nodes = [start_node(number) for number in (1, 2)]
+    form(nodes)
+    add_target(one, "ops", "http://127.0.0.1:9000/alerts", "--type", "ntfy", "--event", "container-died")
+
+    def warnings():
+        return [each for each in one.api.get("/info").json()["Warnings"] or [] if "notifications" in each]
+
+    run_on(two, two, "dies", "sh", "-c", "exit 3")
+    wait_until(warnings, 90, what="the warning")
+    assert warnings() == [
+        f"WARNING: on {two.name}, notifications to ops are failing, and the event container-died was not delivered; "
+        '"docker drover notify test ops" shows the cause'
+    ]
+
+    receiver = (sys.executable, "-c", CHAT_SERVICES, tmp_path / "received")
+    with serving(one.host, 9000, *receiver), serving(two.host, 9000, *receiver):
+        drover(one, "notify", "test", "ops")
+    wait_until(lambda: not warnings(), 30, what="the end of the warning")
+
+
+@pytest.mark.slow
 def test_alertmanager_gets_the_alerts_back_after_its_restart(start_node, tmp_path):
     nodes = [start_node(number) for number in (1, 2, 3)]
     form(nodes)

@@ -5,6 +5,7 @@
 #include <string>
 
 #include "ingress/module.h"
+#include "workloads/hooks/failures.h"
 #include "workloads/hooks/runner.h"
 #include "workloads/hooks/settings.h"
 #include "workloads/hooks/targets.h"
@@ -24,12 +25,14 @@ struct Module {
                   runner.setClusterHooks(hooks);
                   watch.hooksChanged();
                 }),
-        tests(c, runner, watch) {}
+        tests(c, runner, watch),
+        failures(c, runner) {}
 
   Runner runner;
   Watch watch;
   Targets targets;
   TestEvents tests;
+  Failures failures;
 };
 
 }  // namespace hooks

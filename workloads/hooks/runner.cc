@@ -43,6 +43,7 @@ void Runner::setClusterHooks(const std::vector<Hook>& hooks) {
                                            : *kept);
     if (kept != former.end()) former.erase(kept);
   }
+  onResult_();
 }
 
 void Runner::tell(const Event& event) {
@@ -102,8 +103,10 @@ base::Task<> Runner::deliverFirst(Queue& queue) {
     if (!told.ok())
       log_.warn("hook failed",
                 {{"hook", queue.name}, {"event", first.event.name}, {"reason", told.why()}});
+    queue.missedEvent = told.ok() ? "" : first.event.name;
     queue.failures = 0;
     queue.waiting.pop_front();
+    onResult_();
   }
   if (pause.count() == 0) co_return;
   queue.isPaused = true;
@@ -121,11 +124,29 @@ base::Task<base::Status> Runner::test(Event event, std::string name) {
     const Notification notification{event, bodyFor(queue->hook, event), true};
     const Outcome outcome = co_await attempt(queue->hook, notification);
     const base::Status& told = outcome.status;
-    if (told.ok()) continue;
+    if (told.ok()) {
+      queue->missedEvent.clear();
+      onResult_();
+      continue;
+    }
     why += (why.empty() ? "hook " : "; hook ") + queue->name + " failed: " + told.why();
     if (!outcome.response.empty()) why += ": " + outcome.response;
   }
   co_return why.empty() ? base::Status() : base::Status::failed(std::move(why));
+}
+
+// Every role can read warnings, so they omit the reason, which can be the output of a program.
+std::vector<std::string> Runner::warnings() const {
+  std::vector<std::string> all;
+  for (const std::shared_ptr<Queue>& queue : queues_) {
+    if (queue->missedEvent.empty()) continue;
+    const std::string argument = queue->hook.name.empty() ? "" : " " + queue->hook.name;
+    all.push_back("notifications to " + (argument.empty() ? "hook " + queue->name : queue->name) +
+                  " are failing, and the event " + queue->missedEvent +
+                  " was not delivered; \"docker drover notify test" + argument +
+                  "\" shows the cause");
+  }
+  return all;
 }
 
 base::Task<Outcome> Runner::attempt(const Hook& hook, const Notification& notification) {

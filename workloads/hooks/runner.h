@@ -6,8 +6,10 @@
 
 #include <algorithm>
 #include <deque>
+#include <functional>
 #include <memory>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "base/log.h"
@@ -42,6 +44,10 @@ class Runner {
     return std::ranges::count(hooks_, name, &Hook::name) > 0;
   }
   bool isOn() const { return !hooks_.empty(); }
+  // Returns a warning for each hook that has missed an event, until a delivery or a test succeeds.
+  std::vector<std::string> warnings() const;
+  // Calls `listener` whenever the warnings may have changed.
+  void onResult(std::function<void()> listener) { onResult_ = std::move(listener); }
 
  private:
   struct Queue {
@@ -51,6 +57,7 @@ class Runner {
     std::deque<Notification> waiting;
     int failures = 0;  // of the first one
     bool isPaused = false;
+    std::string missedEvent;  // the name of the last event that ran out of attempts
     base::Timer pause;
   };
   // Shared with the deliveries in progress, during which a hook may be removed.
@@ -68,6 +75,7 @@ class Runner {
   const size_t ownHooks_;  // how many of them come from this host's settings
   Queues queues_;          // one for each hook
   bool isBusy_ = false;
+  std::function<void()> onResult_ = [] {};
   base::Scope tasks_;
 };
 

@@ -4,6 +4,7 @@
 
 #include <criterion/criterion.h>
 #include <sys/stat.h>
+#include <unistd.h>
 
 #include <fstream>
 #include <iterator>
@@ -65,6 +66,28 @@ Test(hook_runner, one_that_failed_is_run_again) {
   Program hook("echo x >> out; test $(wc -l < out) -gt 1");
   hook.runner.tell(event);
   hook.stage.until([&] { return hook.wrote() == "x\nx\n"; });
+}
+
+Test(hook_runner, a_missed_event_is_a_warning_until_the_hook_works_again) {
+  Program hook("echo secret >&2; test -e repaired");
+  for (const bool isTested : {true, false}) {
+    ::unlink((hook.directory / "repaired").c_str());
+    hook.runner.tell(event);
+    for (int i = 0; i < 60 && hook.runner.warnings().empty(); i++)
+      hook.stage.run(base::sleepFor(hook.stage.loop, std::chrono::seconds(1)));
+    cr_expect_not(hook.run(event).ok());
+    cr_expect_eq(hook.runner.warnings().at(0),
+                 "notifications to hook 1 are failing, and the event node-down was not delivered; "
+                 "\"docker drover notify test\" shows the cause");
+
+    std::ofstream(hook.directory / "repaired").close();
+    if (isTested) {
+      cr_expect(hook.run(event).ok());
+    } else {
+      hook.runner.tell(event);
+    }
+    hook.stage.until([&] { return hook.runner.warnings().empty(); });
+  }
 }
 
 Test(hook_runner, without_a_program_nothing_is_done) {
