@@ -1,7 +1,20 @@
 // Bad input and failures leave the page usable, and it says what has happened.
 
-import { button, dialogOf, expect, row, startRelay, test, violationsOf } from "./fixtures";
-import { docker, dockerAt, killDroverd, lab, labUp, nodeName } from "./lab";
+import {
+  button,
+  checkLooks,
+  complete,
+  confirming,
+  dialogOf,
+  expect,
+  fromMenu,
+  row,
+  startRelay,
+  submit,
+  test,
+  violationsOf,
+} from "./fixtures";
+import { docker, dockerAt, drover, killDroverd, lab, labUp, nodeName } from "./lab";
 
 test.use({ expectsFailedRequests: true });
 
@@ -126,6 +139,53 @@ test("a lost node is named, and a lost quorum disables changes", async ({ page }
   }
   await expect(banner).toBeEmpty();
   await docker("rm", "-f", "stranded");
+});
+
+test("a dead node is removed, and its volume continues from a replica", async ({ page }) => {
+  await labUp(4);
+  const token = await docker("swarm", "join-token", "--quiet", "worker");
+  await dockerAt(
+    4,
+    "swarm",
+    "join",
+    "--token",
+    token,
+    await docker("info", "--format", "{{.Swarm.NodeAddr}}"),
+  );
+  const labels = ["-l", `io.drover.node=${nodeName(4)}`];
+  await docker(
+    "run",
+    "--rm",
+    ...labels,
+    "-v",
+    "orphan:/data",
+    "busybox",
+    "sh",
+    "-c",
+    "echo kept > /data/file",
+  );
+  drover("volume", "update", "orphan", "--label-add", "io.drover.snapshot.schedule=24h");
+  drover("volume", "snapshot", "orphan");
+  await page.goto("volumes/orphan");
+  await expect(page.getByText(/, synced (?!never)/)).toBeVisible();
+  await lab("remove", "4");
+
+  await page.goto(`nodes/${nodeName(4)}`);
+  await expect(page.getByRole("status", { name: "Connection" })).toContainText("is unreachable");
+  const dialog = await fromMenu(page, "Remove");
+  await submit(page, "Remove", confirming(nodeName(4)));
+  await expect(dialog.getByRole("alert")).toContainText("orphan");
+  await checkLooks(page, "remove-dead-node");
+  await dialog.getByLabel("Remove it even if").check();
+  await complete(page, "Remove");
+
+  await page.goto("volumes/orphan");
+  await expect(page.getByText("Unknown, because its node has left").first()).toBeVisible();
+  await button(page, "Promote a replica").click();
+  await submit(page, "Promote a replica", confirming("orphan"));
+  await expect(button(page, "Take snapshot")).toBeAttached();
+  expect(await docker("run", "--rm", "-v", "orphan:/data", "busybox", "cat", "/data/file")).toBe("kept");
+  await docker("volume", "rm", "orphan");
 });
 
 test("a restart of droverd keeps the data and an unsaved edit", async ({ page }) => {

@@ -160,10 +160,18 @@ export function removeNode(node: ClusterNode): Action {
     title: `Remove ${name}`,
     description:
       "The node can no longer rejoin with its certificate. Data that only this node has is lost to the cluster.",
+    fields: {
+      force: {
+        label: "Remove it even if it may have the only copy of a volume",
+        kind: "check",
+        about: "only copy",
+        hint: "Choose this only if the server is off for good. Replicas and backups elsewhere stay.",
+      },
+    },
     confirmation: name,
     isDangerous: true,
-    command: () => docker("node rm", name),
-    run: () => remove(path`/nodes/${node.ID}`),
+    command: ({ force }) => docker("node rm", force && "--force", name),
+    run: ({ force }) => remove(path`/nodes/${node.ID}`, { query: { force: force ? 1 : undefined } }),
   });
 }
 

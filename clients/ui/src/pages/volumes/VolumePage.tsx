@@ -122,6 +122,9 @@ function Summary({
   row: VolumeRow;
 }): ReactElement {
   const { LastError, Protect } = status ?? unprotected ?? {};
+  // Only a volume's home reports these times.
+  const hasHome = useNodes().data?.some((each) => each.Description.Hostname === status?.Home) ?? true;
+  const never = hasHome ? "Never" : "Unknown, because its node has left the cluster";
   const replicas = status?.Replicas.map(({ Node, SyncedAt }) => (
     <div key={Node}>
       {Node}, synced <Time value={SyncedAt} never="never" />
@@ -140,9 +143,9 @@ function Summary({
           ["Driver", volume?.Driver],
           ["Created", volume && <Time value={volume.CreatedAt} />],
           ["Replicas", status && (replicas?.[0] ? replicas : <None>None</None>)],
-          ["Last snapshot", status && <Time value={status.LastSnapshot} never="Never" />],
-          ["Last backup", status && <Time value={status.LastBackup} never="Never" />],
-          ["Verified restore", status && <Time value={status.LastVerifiedRestore ?? ""} never="Never" />],
+          ["Last snapshot", status && <Time value={status.LastSnapshot} never={never} />],
+          ["Last backup", status && <Time value={status.LastBackup} never={never} />],
+          ["Verified restore", status && <Time value={status.LastVerifiedRestore ?? ""} never={never} />],
           [
             "Policy",
             <Lines
