@@ -3,6 +3,7 @@
 import type { Locator, Page } from "@playwright/test";
 import {
   button,
+  checkLooks,
   complete,
   confirming,
   dialogOf,
@@ -14,7 +15,7 @@ import {
   violationsOf,
 } from "./fixtures";
 import { serveRepository, type Repository } from "./git";
-import { docker } from "./lab";
+import { docker, drover } from "./lab";
 
 // A plan for incomplete answers is refused, and so is an outdated edit.
 test.use({ expectsFailedRequests: true });
@@ -284,7 +285,7 @@ test("an edit survives a reload and another tab's deployment, and drift needs a 
   expect(await docker("volume", "ls", "--quiet", "--filter", "name=notes_data")).toBe("");
 });
 
-test("a stack from Git is read-only, and syncs", async ({ page }) => {
+test("a stack from Git is read-only, syncs, and follows another directory", async ({ page }) => {
   await page.goto("stacks?new=Git");
   const fields = {
     Name: "site",
@@ -304,6 +305,18 @@ test("a stack from Git is read-only, and syncs", async ({ page }) => {
   await button(page, "Sync").click();
   await complete(page, "Sync");
   await expect(editor(page)).toContainText("second");
+
+  repository.commit({ "moved/app.yml": sleeper("moved") });
+  const dialog = await fromMenu(page, "Change repository");
+  await submit(page, "Review", { Repository: `${repository.url}#typo:moved`, "Compose file": "app.yml" });
+  await expect(dialog.getByRole("alert")).toContainText("has no branch or tag typo");
+  await checkLooks(page, "change-repository");
+  await submit(page, "Review", { Repository: `${repository.url}#main:moved` });
+  await complete(page, "Deploy");
+  await expect(editor(page)).toContainText("moved");
+  expect(JSON.parse(drover("api", "/drover/stacks/site"))).toMatchObject({
+    Git: { Dir: "moved", Files: ["app.yml"], Poll: "off" },
+  });
 
   await page.goto("settings");
   await button(page, "Create sync webhook").click();

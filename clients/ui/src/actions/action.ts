@@ -82,6 +82,8 @@ export interface Action<Name extends string = string> {
   command(values: Record<Name, string>): string;
   /** A result keeps the dialog open. Without this function, the dialog only informs. */
   run?(values: Record<Name, string>, context: Context): Promise<ReactNode>;
+  /** In place of `run`: returns the dialog of the next step. */
+  next?(values: Record<Name, string>): Promise<Action>;
 }
 
 /** Checks the names of the fields. */

@@ -74,9 +74,13 @@ export function usePlan(deployment: Deployment, enabled = true): UseQueryResult<
   });
 }
 
+export function dryRun(deployment: Deployment): Promise<Plan> {
+  return request(deployment, { "dry-run": 1 });
+}
+
 /** Returns the warnings of a dry run, or its error. */
 export function planMessages(deployment: Deployment): Promise<string[]> {
-  return request(deployment, { "dry-run": 1 }).then(
+  return dryRun(deployment).then(
     (plan) => plan.Warnings ?? [],
     (error: unknown) => [messageOf(error)],
   );

@@ -80,6 +80,10 @@ function ActionForm({ action, close }: { action: Action; close: () => void }): R
     event.preventDefault();
     setPhase({ progress: "Working" });
     try {
+      if (action.next) {
+        const next = await action.next(values);
+        return currentAction.get() === action && currentAction.set(next);
+      }
       const progress = (text: string) => setPhase({ progress: text || "Working" });
       const result = await runTitled(action.title, async () => action.run?.(values, { file, progress }));
       setPhase({ result });
@@ -94,6 +98,7 @@ function ActionForm({ action, close }: { action: Action; close: () => void }): R
           fields: {},
           confirmation: undefined,
           run: undefined,
+          next: undefined,
           preview: () => <Failure error={error} />,
           command: () => action.command(values),
         });
@@ -103,7 +108,7 @@ function ActionForm({ action, close }: { action: Action; close: () => void }): R
 
   const isConfirmed = typedName === (action.confirmation ?? "");
   const pending = obstacle ?? (!isConfirmed && action.preview && "Type the name at the end to confirm");
-  const isDone = !action.run || result;
+  const isDone = (!action.run && !action.next) || result;
   const environment = !action.isClusterWide && action.permission !== "admin" && shownEnvironment();
   return (
     <form onSubmit={submit}>

@@ -2,8 +2,8 @@
 
 import { useState, type ReactElement } from "react";
 import { currentAction, type Field } from "../../actions/action";
-import { gitFields } from "../../actions/catalogs";
 import { planned } from "../../actions/deploy";
+import { linkCommand, linkFields, linkOf } from "../../actions/gitLink";
 import { planMessages, type Deployment } from "../../api/deploy";
 import type { Texts } from "../../api/types";
 import { goTo, linkTo } from "../../app/location";
@@ -11,14 +11,11 @@ import { FormField } from "../../components/FormField";
 import { Body } from "../../components/Page";
 import { Warning } from "../../components/states";
 import { Command } from "../../components/values";
-import { docker, option, withoutCredentials } from "../../model/commands";
 import { withVariables } from "../../model/deploy";
 import { looksSecret, parseEnv, unsetVariables } from "../../model/env";
 
 const fields: Record<string, Field> = {
-  ...gitFields,
-  file: { label: "Compose file", placeholder: "compose.yaml" },
-  poll: { label: "Poll", placeholder: "1m", hint: "How often new commits are deployed, or “off”." },
+  ...linkFields,
   variables: {
     label: "Variables",
     kind: "lines",
@@ -26,19 +23,6 @@ const fields: Record<string, Field> = {
     hint: "They stay outside Git, and override the fields above.",
   },
 };
-
-function gitCommand(name: string, { url = "", secret, ca, file, poll }: Texts): string {
-  return docker(
-    "drover stack deploy",
-    name || "NAME",
-    "--git",
-    withoutCredentials(url) || "URL",
-    option("-c", file),
-    option("--secret", secret),
-    ca && ["--ca", "ca.pem"],
-    option("--poll", poll),
-  );
-}
 
 /** Compose reports nothing else while a required variable is missing, so the dry run is repeated with placeholders. */
 async function findUnset(deployment: Deployment, given: Texts, found: string[] = []): Promise<string[]> {
@@ -62,14 +46,8 @@ export function useGitSource(name: string): GitSource {
   const [asked, setAsked] = useState<Texts>({});
   const [isReading, setIsReading] = useState(false);
   const review = async () => {
-    const { url, secret, ca, file, poll, variables = "" } = values;
-    const Git = {
-      URL: url?.trim(),
-      Secret: secret,
-      CA: ca,
-      Files: file ? [file] : undefined,
-      Poll: poll || undefined,
-    };
+    const { variables = "" } = values;
+    const Git = linkOf(values);
     const answered = Object.entries(asked).filter(([, value]) => value !== "");
     const Variables = { ...Object.fromEntries(answered), ...parseEnv(variables, () => true) };
     const deployment: Deployment = { stack: name, verb: "deploy", version: 0, body: { Git, Variables } };
@@ -83,7 +61,7 @@ export function useGitSource(name: string): GitSource {
         label: "Deploy",
         title: `Deploy ${name}`,
         deployment,
-        command: () => withVariables(gitCommand(name, values), Variables),
+        command: () => withVariables(linkCommand(name, Git), Variables),
         onDone: () => goTo(linkTo("stacks", name)),
       }),
     );
@@ -118,7 +96,7 @@ export function useGitSource(name: string): GitSource {
             }}
           />
         ))}
-        <Command text={gitCommand(name, values)} />
+        <Command text={linkCommand(name, linkOf(values))} />
       </div>
     </Body>
   );

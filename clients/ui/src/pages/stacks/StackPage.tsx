@@ -1,6 +1,7 @@
 import { lazy, type ReactElement } from "react";
 import { Link } from "wouter";
 import { sync, updateImages } from "../../actions/deploy";
+import { changeRepository } from "../../actions/gitLink";
 import { changeProject, changeStack, removeStack } from "../../actions/stacks";
 import { may } from "../../api/identity";
 import { useContainers, useIsClustered, useServices } from "../../api/queries";
@@ -97,6 +98,7 @@ function Details({ stack }: { stack: Stack }): ReactElement {
       }
       actions={[
         record?.Git && sync(record),
+        record?.Git && changeRepository(record, record.Git),
         !!record?.Revision && updateImages(record),
         record &&
           record.State !== "removed" &&
