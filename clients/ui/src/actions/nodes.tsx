@@ -171,7 +171,12 @@ export function removeNode(node: ClusterNode): Action {
     confirmation: name,
     isDangerous: true,
     command: ({ force }) => docker("node rm", force && "--force", name),
-    run: ({ force }) => remove(path`/nodes/${node.ID}`, { query: { force: force ? 1 : undefined } }),
+    async run({ force }) {
+      const route = path`/nodes/${node.ID}`;
+      // With force, the daemon would also remove a node that has returned.
+      if (isUp(await get<ClusterNode>(route))) throw new Error(`${name} is up again, so it was not removed.`);
+      return remove(route, { force: force ? 1 : undefined });
+    },
   });
 }
 
