@@ -308,14 +308,20 @@ test("a stack from Git is read-only, syncs, and follows another directory", asyn
 
   repository.commit({ "moved/app.yml": sleeper("moved") });
   const dialog = await fromMenu(page, "Change repository");
+  const Git = { URL: fields.Repository, CA: repository.ca, Poll: "1h" };
+  drover("api", "/drover/stacks/site/deploy", "--data", JSON.stringify({ Git }));
+  await submit(page, "Review");
+  await expect(dialog.getByRole("alert")).toContainText("Someone else has changed the repository");
+  await page.reload();
+  await fromMenu(page, "Change repository");
   await submit(page, "Review", { Repository: `${repository.url}#typo:moved`, "Compose file": "app.yml" });
   await expect(dialog.getByRole("alert")).toContainText("has no branch or tag typo");
   await checkLooks(page, "change-repository");
   await submit(page, "Review", { Repository: `${repository.url}#main:moved` });
   await complete(page, "Deploy");
-  await expect(editor(page)).toContainText("moved");
+  await expect(page.getByLabel("Content of app.yml")).toContainText("moved");
   expect(JSON.parse(drover("api", "/drover/stacks/site"))).toMatchObject({
-    Git: { Dir: "moved", Files: ["app.yml"], Poll: "off" },
+    Git: { Dir: "moved", Files: ["app.yml"], Poll: "60m" },
   });
 
   await page.goto("settings");
