@@ -67,9 +67,11 @@ struct NotificationTarget {
   std::optional<Text> from;
   std::optional<Texts> to;
   Texts events;
+  std::optional<Texts> failingOn = {};
   void fields(Fields& f) {
     f("Name", name)("URL", url, "Only the scheme and the host.")("Format", format);
     f("From", from)("To", to)("Events", events);
+    f("FailingOn", failingOn, "The nodes whose last event for this target was not delivered.");
   }
 };
 

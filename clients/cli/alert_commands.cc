@@ -139,7 +139,8 @@ int listNotificationTargets(Context& context) {
              {"URL", &api::NotificationTarget::url},
              {"TYPE", &api::NotificationTarget::format},
              {"EVENTS", &api::NotificationTarget::events},
-             {"TO", &api::NotificationTarget::to}});
+             {"TO", &api::NotificationTarget::to},
+             {"FAILING ON", &api::NotificationTarget::failingOn}});
   return exitSuccess;
 }
 

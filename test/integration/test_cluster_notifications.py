@@ -136,6 +136,7 @@ def test_every_node_warns_of_a_target_that_has_missed_an_event(start_node, tmp_p
         f"WARNING: on {two.name}, notifications to ops are failing, and the event container-died was not delivered; "
         '"docker drover notify test ops" shows the cause'
     ]
+    assert one.api.get("/drover/notifications").json()[0]["FailingOn"] == [two.name]
 
     receiver = (sys.executable, "-c", CHAT_SERVICES, tmp_path / "received")
     with serving(one.host, 9000, *receiver), serving(two.host, 9000, *receiver):

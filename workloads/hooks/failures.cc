@@ -1,16 +1,11 @@
 #include "workloads/hooks/failures.h"
 
-#include <algorithm>
-#include <map>
-#include <utility>
-
 #include "base/json.h"
 
 namespace hooks {
 namespace {
 
 constexpr const char* failingHooksRecord = "failing-hooks";
-constexpr size_t maxPublishedFailures = 8;
 
 }  // namespace
 
@@ -25,25 +20,41 @@ Failures::Failures(catalog::Context& c, Runner& runner) : c_(c), runner_(runner)
 }
 
 void Failures::publish() {
-  std::vector<std::string> failures = runner_.warnings();
-  failures.resize(std::min(failures.size(), maxPublishedFailures));
+  ByName failures = runner_.warnings();
   if (failures == published_) return;
   published_ = std::move(failures);
   if (published_.empty()) return c_.records.erase(failingHooksRecord);
   base::JsonWriter json;
-  json.object().members("Warnings", published_).endObject();
+  json.object().members("Hooks", published_).endObject();
   c_.records.put(failingHooksRecord, json.text());
 }
 
-std::vector<std::string> Failures::warnings() const {
-  if (!c_.nodes.clustered()) return runner_.warnings();
-  std::map<std::string, std::string> nodesByWarning;
+std::vector<std::pair<std::string, Failures::ByName>> Failures::ofEachNode() const {
+  if (!c_.nodes.clustered()) return {{"this host", runner_.warnings()}};
+  std::vector<std::pair<std::string, ByName>> all;
   for (const cluster::Node& node : c_.nodes.nodes()) {
     const cluster::Record* record = c_.records.find(node.id, failingHooksRecord);
     if (!record || !node.up) continue;
-    for (const std::string& each : base::texts(base::parseJson(record->value), "Warnings")) {
-      std::string& nodes = nodesByWarning[each];
-      nodes.append(nodes.empty() ? "" : ", ").append(node.name);
+    const auto hooks = base::textMap(base::parseJson(record->value), "Hooks");
+    all.emplace_back(node.name, ByName(hooks.begin(), hooks.end()));
+  }
+  return all;
+}
+
+std::vector<std::string> Failures::nodesOf(const std::string& hook) const {
+  std::vector<std::string> nodes;
+  for (const auto& [node, hooks] : ofEachNode()) {
+    if (hooks.contains(hook)) nodes.push_back(node);
+  }
+  return nodes;
+}
+
+std::vector<std::string> Failures::warnings() const {
+  ByName nodesByWarning;
+  for (const auto& [node, hooks] : ofEachNode()) {
+    for (const auto& [hook, warning] : hooks) {
+      std::string& nodes = nodesByWarning[warning];
+      nodes.append(nodes.empty() ? "" : ", ").append(node);
     }
   }
   std::vector<std::string> all;

@@ -1,8 +1,10 @@
 #pragma once
 
-// Publishes which hooks fail on this node, so that `docker info` warns of them on every node.
+// Publishes which hooks fail on this node, so that every node can report them.
 
+#include <map>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "cluster/catalog/context.h"
@@ -17,13 +19,19 @@ class Failures {
   Failures(const Failures&) = delete;
   Failures& operator=(const Failures&) = delete;
 
+  // Returns the names of the nodes on which the hook fails.
+  std::vector<std::string> nodesOf(const std::string& hook) const;
+
  private:
+  using ByName = std::map<std::string, std::string>;
+
   void publish();
+  std::vector<std::pair<std::string, ByName>> ofEachNode() const;
   std::vector<std::string> warnings() const;
 
   catalog::Context& c_;
   const Runner& runner_;
-  std::vector<std::string> published_;
+  ByName published_;
 };
 
 }  // namespace hooks

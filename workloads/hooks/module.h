@@ -20,19 +20,19 @@ struct Module {
       : runner(c.loop, c.log, settings.hooks),
         watch({c, c.state, c.store, c.index, runner, stateDir,
                [&ingress] { return ingress.certificateEnds(); }}),
-        targets(c,
+        failures(c, runner),
+        targets(c, failures,
                 [this](const std::vector<Hook>& hooks) {
                   runner.setClusterHooks(hooks);
                   watch.hooksChanged();
                 }),
-        tests(c, runner, watch),
-        failures(c, runner) {}
+        tests(c, runner, watch) {}
 
   Runner runner;
   Watch watch;
+  Failures failures;
   Targets targets;
   TestEvents tests;
-  Failures failures;
 };
 
 }  // namespace hooks

@@ -1,6 +1,7 @@
 #include "workloads/hooks/runner.h"
 
 #include <algorithm>
+#include <format>
 #include <utility>
 
 #include "base/backoff.h"
@@ -136,15 +137,15 @@ base::Task<base::Status> Runner::test(Event event, std::string name) {
 }
 
 // Every role can read warnings, so they omit the reason, which can be the output of a program.
-std::vector<std::string> Runner::warnings() const {
-  std::vector<std::string> all;
+std::map<std::string, std::string> Runner::warnings() const {
+  std::map<std::string, std::string> all;
   for (const std::shared_ptr<Queue>& queue : queues_) {
     if (queue->missedEvent.empty()) continue;
     const std::string argument = queue->hook.name.empty() ? "" : " " + queue->hook.name;
-    all.push_back("notifications to " + (argument.empty() ? "hook " + queue->name : queue->name) +
-                  " are failing, and the event " + queue->missedEvent +
-                  " was not delivered; \"docker drover notify test" + argument +
-                  "\" shows the cause");
+    all[queue->name] = std::format(
+        "notifications to {}{} are failing, and the event {} was not delivered; "
+        "\"docker drover notify test{}\" shows the cause",
+        argument.empty() ? "hook " : "", queue->name, queue->missedEvent, argument);
   }
   return all;
 }

@@ -7,6 +7,7 @@
 #include <algorithm>
 #include <deque>
 #include <functional>
+#include <map>
 #include <memory>
 #include <string>
 #include <utility>
@@ -44,8 +45,9 @@ class Runner {
     return std::ranges::count(hooks_, name, &Hook::name) > 0;
   }
   bool isOn() const { return !hooks_.empty(); }
-  // Returns a warning for each hook that has missed an event, until a delivery or a test succeeds.
-  std::vector<std::string> warnings() const;
+  // Returns by name a warning for each hook that has missed an event, until a delivery or a test
+  // succeeds.
+  std::map<std::string, std::string> warnings() const;
   // Calls `listener` whenever the warnings may have changed.
   void onResult(std::function<void()> listener) { onResult_ = std::move(listener); }
 

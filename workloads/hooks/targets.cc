@@ -11,8 +11,8 @@ constexpr size_t maxTargetRequest = 16 * 1024;  // bytes
 
 }  // namespace
 
-Targets::Targets(catalog::Context& c, Listener changed)
-    : store_(c.store), changed_(std::move(changed)) {
+Targets::Targets(catalog::Context& c, const Failures& failures, Listener changed)
+    : store_(c.store), failures_(failures), changed_(std::move(changed)) {
   store_.watch(targetKind, [this](const auto&...) { publish(); });
   c.feed.onMembership({nullptr, [this] { changed_({}); }});
   c.routes.add({"GET", "/drover/notifications", "notification.read", catalog::Target::none,
@@ -42,7 +42,11 @@ void Targets::publish() const {
 
 std::vector<api::NotificationTarget> Targets::list() const {
   std::vector<api::NotificationTarget> all;
-  for (const Target& each : sortedByName()) all.push_back(shownTarget(each));
+  for (const Target& each : sortedByName()) {
+    all.push_back(shownTarget(each));
+    if (auto nodes = failures_.nodesOf(each.name); !nodes.empty())
+      all.back().failingOn = std::move(nodes);
+  }
   return all;
 }
 

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "cluster/catalog/context.h"
+#include "workloads/hooks/failures.h"
 #include "workloads/hooks/target.h"
 
 namespace hooks {
@@ -14,8 +15,9 @@ namespace hooks {
 class Targets {
  public:
   using Listener = std::function<void(const std::vector<Hook>& hooks)>;
-  // `changed` receives the hooks of all targets after each change. `c` must outlive it.
-  Targets(catalog::Context& c, Listener changed);
+  // `changed` receives the hooks of all targets after each change. `c` and `failures` must outlive
+  // it.
+  Targets(catalog::Context& c, const Failures& failures, Listener changed);
   Targets(const Targets&) = delete;
   Targets& operator=(const Targets&) = delete;
 
@@ -28,6 +30,7 @@ class Targets {
   base::Task<> remove(std::string name);
 
   catalog::ObjectStore& store_;
+  const Failures& failures_;
   const Listener changed_;
 };
 

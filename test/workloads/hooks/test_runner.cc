@@ -76,7 +76,7 @@ Test(hook_runner, a_missed_event_is_a_warning_until_the_hook_works_again) {
     for (int i = 0; i < 60 && hook.runner.warnings().empty(); i++)
       hook.stage.run(base::sleepFor(hook.stage.loop, std::chrono::seconds(1)));
     cr_expect_not(hook.run(event).ok());
-    cr_expect_eq(hook.runner.warnings().at(0),
+    cr_expect_eq(hook.runner.warnings().at("1"),
                  "notifications to hook 1 are failing, and the event node-down was not delivered; "
                  "\"docker drover notify test\" shows the cause");
 

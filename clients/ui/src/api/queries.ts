@@ -13,6 +13,7 @@ import type {
   ClusterSettings,
   ContainerStats,
   NodeStats,
+  NotificationTarget,
   Policy,
   Pool,
   RouteStats,
@@ -153,6 +154,11 @@ export function useAlerts(): UseQueryResult<AlertList> {
 /** Undefined for a user who cannot list them. */
 export function useBackupTargets(): BackupTarget[] | undefined {
   return useClusterRead<BackupTarget[]>("settings", "/drover/backup/targets", { enabled: may("admin") }).data;
+}
+
+export function useNotificationTargets(): NotificationTarget[] | undefined {
+  const options = { every: 15, enabled: may("admin") };
+  return useClusterRead<NotificationTarget[]>("settings", "/drover/notifications", options).data;
 }
 
 export function useClusterSettings(): UseQueryResult<ClusterSettings> {

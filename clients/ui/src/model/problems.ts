@@ -1,6 +1,6 @@
 // What the overview lists as needing attention.
 
-import type { Alert, Pool, Route, VolumeStatus, Zone } from "../api/drover";
+import type { Alert, NotificationTarget, Pool, Route, VolumeStatus, Zone } from "../api/drover";
 import type { ClusterNode, Container, Service } from "../api/types";
 import { sentence } from "./format";
 import * as states from "./states";
@@ -24,6 +24,8 @@ export interface Inventory {
   pools: Pool[];
   zones: Zone[];
   alerts: Alert[];
+  /** Only admins can list them. */
+  targets?: NotificationTarget[];
 }
 
 const rulesOfListedObjects = [
@@ -36,7 +38,7 @@ const rulesOfListedObjects = [
 ];
 
 export function problemsOf(inventory: Inventory): Problem[] {
-  const { nodes, services, containers, routes, volumes, pools, zones, alerts } = inventory;
+  const { nodes, services, containers, routes, volumes, pools, zones, alerts, targets = [] } = inventory;
   const problem = (kind: string, name: string, state: states.State, id = name, target?: string) => ({
     kind,
     name,
@@ -67,6 +69,10 @@ export function problemsOf(inventory: Inventory): Problem[] {
       reason: each.Reason,
     })),
     ...volumes.map((each) => problem("Volume", each.Name, states.volumeState(each))),
+    ...targets.map((each) => ({
+      ...problem("Notifications", each.Name, states.targetState(each)),
+      link: "/settings",
+    })),
   ].filter((each) => states.isProblem(each.state));
   // One incident is one problem.
   const listed = new Set(found.map((each) => each.name));

@@ -1,6 +1,6 @@
 // The state of each kind of object, as a tone and words.
 
-import type { Backend, Route, VolumeStatus } from "../api/drover";
+import type { Backend, NotificationTarget, Route, VolumeStatus } from "../api/drover";
 import type { ClusterNode, Container, Service, Task } from "../api/types";
 import { seconds, sentence, shortName } from "./format";
 
@@ -142,6 +142,12 @@ export function volumeState(status: VolumeStatus): State {
   if (status.LastError) return { tone: "bad", text: sentence(status.LastError) };
   if (status.Warnings[0]) return { tone: "warn", text: sentence(status.Warnings[0]) };
   return { tone: status.State === "ready" ? "ok" : "warn", text: sentence(status.State) };
+}
+
+export function targetState({ FailingOn }: NotificationTarget): State {
+  return FailingOn
+    ? { tone: "bad", text: `Deliveries fail on ${FailingOn.join(", ")}` }
+    : { tone: "off", text: "No failure" };
 }
 
 export function findingTone(status: string): Tone {

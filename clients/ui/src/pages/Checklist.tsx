@@ -8,7 +8,7 @@ import { invite } from "../actions/access/members";
 import { setUpCertificates, setUpWeb, valueOf } from "../actions/clusterSettings";
 import { addNode } from "../actions/nodes";
 import { addBackupTarget, addNotification } from "../actions/settings";
-import type { NotificationTarget, User } from "../api/drover";
+import type { User } from "../api/drover";
 import { identity } from "../api/identity";
 import * as queries from "../api/queries";
 import { useStore } from "../api/store";
@@ -28,7 +28,7 @@ interface Item {
 function useItems(): Item[] | undefined {
   const settings = queries.useClusterSettings().data;
   const targets = queries.useBackupTargets();
-  const notified = queries.useRead<NotificationTarget[]>("settings", "/drover/notifications").data;
+  const notified = queries.useNotificationTargets();
   const [nodes, services] = [queries.useClusterNodes(), queries.useServices().data];
   const { AccessControl, WebURL } = useStore(identity) ?? {};
   const users = queries.useRead<User[]>("settings", "/drover/access/users", {

@@ -125,6 +125,7 @@ function Cluster({ nodes, services }: { nodes: ClusterNode[]; services: Service[
     pools: queries.usePools().data ?? [],
     zones: queries.useZones().data ?? [],
     alerts: queries.useAlerts().data?.Alerts ?? [],
+    targets: queries.useNotificationTargets(),
   });
   const all = queries.useClusterNodes();
   const [showsAll, setShowsAll] = useState(false);

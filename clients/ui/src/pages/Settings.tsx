@@ -15,9 +15,11 @@ import type { Column } from "../components/columns";
 import { DataTable } from "../components/DataTable";
 import { Body, Page, Section } from "../components/Page";
 import { Loaded } from "../components/states";
+import { Status } from "../components/Status";
 import { Facts, None, Time } from "../components/values";
 import { docker } from "../model/commands";
 import { sentence, shortId } from "../model/format";
+import { targetState } from "../model/states";
 import { AccountSettings } from "./access/AccountSettings";
 import { SharedSettings } from "./ClusterSettings";
 import { useStackRecords } from "./stacks/useStacks";
@@ -117,6 +119,7 @@ function ClusterSettings(): ReactElement {
           },
           { title: "Format", width: 110, value: (row) => row.Format },
           { title: "Events", width: 180, grow: 1, value: (row) => row.Events.join(", ") },
+          { title: "State", width: 180, grow: 1, render: (row) => <Status state={targetState(row)} /> },
         ]}
       />
       <Objects<BackupTarget>
