@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cstdlib>
 #include <ctime>
+#include <map>
 #include <ostream>
 #include <set>
 
@@ -305,31 +306,52 @@ MountedVolumes mountedVolumes(Context& context, const std::string& stack) {
   return names;
 }
 
+struct StackVolume {
+  std::string name;
+  std::string path;     // NODE/NAME, because another node may have an unrelated volume of that name
+  std::string whyKept;  // empty if it is to be removed
+};
+
+std::vector<StackVolume> volumesOfStack(const Json& listed, const std::string& stack,
+                                        const MountedVolumes& mounted) {
+  std::map<std::string, size_t> copies;
+  for (const Json& each : base::elements(listed, "Volumes")) copies[textOf(each, "Name")]++;
+  std::vector<StackVolume> all;
+  for (const Json& each : base::elements(listed, "Volumes")) {
+    const std::string name = textOf(each, "Name"), node = textOf(base::child(each, "Node"), "Name");
+    const Json& labels = base::child(each, "Labels");
+    const bool isLabeled = base::text(labels, namespaceLabel) == stack;
+    // The volumes of a converted project have only Compose's labels.
+    const bool isConverted =
+        base::text(labels, "com.docker.compose.project") == stack && mounted.own.contains(name);
+    if (!isLabeled && !isConverted) continue;
+    all.push_back({name, node.empty() ? escaped(name) : escaped(node) + "/" + escaped(name), ""});
+    if (mounted.foreign.contains(name)) {
+      all.back().whyKept = "is external or mounted by another service";
+    } else if (!isLabeled && copies[name] > 1) {
+      all.back().whyKept = "exists on several nodes, and may belong to another project";
+    }
+  }
+  return all;
+}
+
 void removeStackVolumes(Context& context, const std::string& stack, const MountedVolumes& mounted) {
   awaitNoContainers(context, "all=1&" + stackFilter(stack));
   const rapidjson::Document listed = context.client.get("/volumes");
   printWarnings(context, base::texts(listed, "Warnings"));
   Words failed;
-  for (const Json& each : base::elements(listed, "Volumes")) {
-    const std::string name = textOf(each, "Name");
-    const Json& labels = base::child(each, "Labels");
-    // The volumes of a converted project have only Compose's labels.
-    const bool isConverted =
-        base::text(labels, "com.docker.compose.project") == stack && mounted.own.contains(name);
-    if (base::text(labels, namespaceLabel) != stack && !isConverted) continue;
-    if (mounted.foreign.contains(name)) {
-      context.err << "Kept volume " << printable(name)
-                  << ", which is external or mounted by another service.\n";
+  for (const auto& [name, path, whyKept] : volumesOfStack(listed, stack, mounted)) {
+    if (!whyKept.empty()) {
+      context.err << "Kept volume " << printable(name) << ", which " << whyKept << ".\n";
       continue;
     }
     try {
-      context.client.call({"DELETE", "/volumes/" + escaped(name)});
+      context.client.call({"DELETE", "/volumes/" + path});
       context.err << "Removed volume " << printable(name) << ".\n";
     } catch (const ApiError& error) {
-      // A volume of each node is listed several times.
-      if (error.status == 404 || std::ranges::contains(failed, name)) continue;
+      if (error.status == 404) continue;
       context.err << printable(error.what()) << "\n";
-      failed.push_back(name);
+      failed.push_back(path);
     }
   }
   if (!failed.empty())
@@ -337,14 +359,25 @@ void removeStackVolumes(Context& context, const std::string& stack, const Mounte
                              printable(joined(failed)) + " with \"docker volume rm\"");
 }
 
-int removeStacks(Context& context) {
+std::string removalQuestion(Context& context) {
   // This reports a stack that does not exist before the question.
-  for (const std::string& each : context.has("force") ? Words() : context.operands)
-    context.client.get(stackPath(each));
-  confirm(context,
-          "Remove " + joined(context.operands) +
-              (context.has("volumes") ? " with all revisions, and delete the data in its volumes?"
-                                      : " with all revisions and generated passwords?"));
+  for (const std::string& each : context.operands) context.client.get(stackPath(each));
+  const std::string start = "Remove " + joined(context.operands) + " with all revisions";
+  if (!context.has("volumes")) return start + " and generated passwords?";
+  const rapidjson::Document listed = context.client.get("/volumes");
+  Words names;
+  for (const std::string& stack : context.operands) {
+    for (const StackVolume& each : volumesOfStack(listed, stack, mountedVolumes(context, stack))) {
+      if (each.whyKept.empty() && !std::ranges::contains(names, each.name))
+        names.push_back(each.name);
+    }
+  }
+  return start + ", and delete the data in its volumes (" +
+         (names.empty() ? "none" : printable(joined(names))) + ")?";
+}
+
+int removeStacks(Context& context) {
+  if (!context.has("force")) confirm(context, removalQuestion(context));
   for (const std::string& each : context.operands) {
     const MountedVolumes mounted =
         context.has("volumes") ? mountedVolumes(context, each) : MountedVolumes();

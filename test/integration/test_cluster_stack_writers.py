@@ -143,6 +143,18 @@ def test_removing_a_stack_keeps_a_volume_that_is_external_or_shared(one, tmp_pat
         assert volume in one.docker("volume", "ls")
 
 
+def test_removing_a_stack_keeps_another_nodes_volume_of_the_same_name(cluster, one, tmp_path):
+    volume, stranger = f"data-{tmp_path.name}", cluster[2]
+    placement = {"constraints": [f"node.hostname != {stranger.name}"], "max_replicas_per_node": 1}
+    project(tmp_path, "data:/data", deploy={"replicas": 2, "placement": placement, "update_config": {"monitor": "1ms"}})
+    deploy(one, "spread", cwd=tmp_path)
+    assert stranger.direct.post("/volumes/create", {"Name": volume}).status == 201
+    wait_until(lambda: one.docker("volume", "ls", "--quiet").count(volume) == 3)
+    assert f"its volumes ({volume})?" in plugin.run(one, "stack", "rm", "--volumes", "spread", status=1)[1]
+    plugin.run(one, "stack", "rm", "--force", "--volumes", "spread")
+    assert [node.direct.get(f"/volumes/{volume}").status for node in cluster] == [404, 404, 200]
+
+
 def test_a_database_is_neither_scaled_nor_cloned_onto_its_files(one, tmp_path):
     deploy(one, "once", cwd=project(tmp_path, f"./data:{DATABASE}"))
     scaled = one.cli("service", "scale", "once_db=2")

@@ -2,7 +2,7 @@
 
 import { execFileSync } from "node:child_process";
 import { readFileSync, writeFileSync } from "node:fs";
-import { complete, confirming, dialogOf, expect, fromMenu, row, submit, test } from "./fixtures";
+import { checkLooks, complete, confirming, dialogOf, expect, fromMenu, row, submit, test } from "./fixtures";
 import { docker, inspect, nodeName, sleeper, socketOf, tools } from "./lab";
 
 test.use({ expectsFailedRequests: true });
@@ -60,10 +60,35 @@ test("the removal of a stack spares another node's volume of the same name", asy
 
   await page.goto("stacks/moved");
   await (await fromMenu(page, "Remove")).getByLabel("Also remove its volumes").check();
+  await expect(dialogOf(page)).toContainText("The stack has no volumes of its own");
   await submit(page, "Remove", confirming("moved"));
   await expect(dialogOf(page).getByRole("alert")).toContainText(`${nodeName(3)}/moved_data`);
   await docker("volume", "rm", `${nodeName(1)}/moved_data`);
   await docker("volume", "rm", `${nodeName(3)}/moved_data`);
+});
+
+test("a removal that is repeated after a failure keeps an external volume", async ({ page }, testInfo) => {
+  const file = testInfo.outputPath("compose.yaml");
+  const web = { image: "busybox", volumes: ["own:/own", "lent:/lent"], deploy: { replicas: 0 } };
+  const volumes = { own: {}, lent: { external: true, name: "twice_lent" } };
+  writeFileSync(file, JSON.stringify({ version: "3.9", services: { web }, volumes }));
+  for (const name of ["twice_own", "twice_lent"])
+    await docker("volume", "create", "--label=com.docker.stack.namespace=twice", name);
+  await docker("stack", "deploy", "--detach", "--resolve-image=never", "-c", file, "twice");
+  const options = ["--detach", "--no-resolve-image", "--replicas=0", "--network=twice_default"];
+  await docker("service", "create", "--name=guest", ...options, "busybox");
+
+  await page.goto("stacks/twice");
+  const dialog = await fromMenu(page, "Remove");
+  await dialog.getByLabel("Also remove its volumes").check();
+  await expect(dialog).toContainText("/twice_own");
+  await checkLooks(page, "remove-stack");
+  await submit(page, "Remove", confirming("twice"));
+  await expect(dialog.getByRole("alert")).toContainText("in use");
+  await docker("service", "rm", "guest");
+  await complete(page, "Remove");
+  expect(await docker("volume", "ls", "-q", "--filter=name=twice")).toBe("twice_lent");
+  await docker("volume", "rm", "twice_lent");
 });
 
 test("a Compose project is stopped and removed, and so is a stack", async ({ page }) => {

@@ -1,10 +1,14 @@
 // The removal of a stack or a Compose project.
 
+import type { ReactNode } from "react";
 import { ApiError, get, messageOf, path, remove } from "../api/client";
+import { useServices, useVolumes } from "../api/queries";
 import type { Service, Volume } from "../api/types";
+import { Obstacle } from "../components/Obstacle";
 import { docker } from "../model/commands";
 import { isProject, type Stack } from "../model/stacks";
-import { containerName, projectLabel, stackLabel } from "../model/states";
+import { volumesOfStack } from "../model/stackVolumes";
+import { containerName } from "../model/states";
 import { action, forEach, type Action } from "./action";
 import { takeDown } from "./stacks";
 
@@ -35,21 +39,26 @@ async function removeWhenUnused({ Name, Node }: Volume): Promise<undefined> {
   }
 }
 
-/** Returns the volumes that the stack declares, and those that it mounts as external or another service mounts. */
-async function mountedVolumes(stack: string): Promise<Record<"own" | "foreign", Set<string | undefined>>> {
-  const [own, foreign] = [new Set<string | undefined>(), new Set<string | undefined>()];
-  for (const { Spec } of await get<Service[]>("/services")) {
-    for (const { Source, VolumeOptions } of Spec.TaskTemplate.ContainerSpec.Mounts ?? []) {
-      const isOwn = Spec.Labels?.[stackLabel] === stack && VolumeOptions?.Labels?.[stackLabel] === stack;
-      (isOwn ? own : foreign).add(Source);
-    }
-  }
-  return { own, foreign };
+function located({ Name, Node }: Volume): string {
+  return Node ? `${Node.Name}/${Name}` : Name;
+}
+
+function RemovedVolumes({ stack, earlier }: { stack: string; earlier: Service[] }): ReactNode {
+  const [services, volumes] = [useServices().data, useVolumes().data];
+  if (!services || !volumes) return <Obstacle reason="Waiting for the list of volumes" />;
+  const { removed } = volumesOfStack(stack, [...earlier, ...services], volumes.Volumes ?? []);
+  return (
+    <pre className="affected" tabIndex={0}>
+      {removed.map(located).join("\n") || "The stack has no volumes of its own."}
+    </pre>
+  );
 }
 
 export function removeStack(stack: Stack): Action {
   if (isProject(stack)) return removeProject(stack);
   const { name, services } = stack;
+  // A removal can fail after the services have gone. Only they tell the next attempt which volumes are external.
+  const mounting: Service[] = [];
   return action({
     label: "Remove",
     permission: "deploy",
@@ -60,31 +69,20 @@ export function removeStack(stack: Stack): Action {
     confirmation: name,
     isDangerous: true,
     needsQuorum: true,
+    preview: ({ volumes }) => volumes && <RemovedVolumes stack={name} earlier={mounting} />,
     command: ({ volumes }) => docker("drover stack rm", name, volumes && "--volumes"),
     async run({ volumes }, { progress }) {
-      const mounted = volumes ? await mountedVolumes(name) : undefined;
+      mounting.push(...(await get<Service[]>("/services")));
       await remove(path`/drover/stacks/${name}`);
-      if (!mounted) return undefined;
+      if (!volumes) return undefined;
       progress("Removing the volumes");
       const { Volumes } = await get<{ Volumes: Volume[] | null }>("/volumes");
-      // The volumes of a converted project have only Compose's labels.
-      const own = (Volumes ?? []).filter(
-        ({ Name, Labels }) =>
-          !mounted.foreign.has(Name) &&
-          (Labels?.[stackLabel] === name || (Labels?.[projectLabel] === name && mounted.own.has(Name))),
-      );
-      // Another host may have had its own project of this name.
-      const isAmbiguous = ({ Name, Labels }: Volume) =>
-        Labels?.[stackLabel] !== name && (Volumes ?? []).filter((each) => each.Name === Name).length > 1;
-      await forEach(
-        own.filter((each) => !isAmbiguous(each)),
-        (each) => each.Name,
-        removeWhenUnused,
-      ).catch((error: unknown) => {
+      const { removed, ambiguous } = volumesOfStack(name, mounting, Volumes ?? []);
+      await forEach(removed, (each) => each.Name, removeWhenUnused).catch((error: unknown) => {
         const hint = "Remove the others under Volumes.";
         throw new Error(`The stack is removed, but not all of its volumes. ${hint}\n${messageOf(error)}`);
       });
-      const kept = own.filter(isAmbiguous).map(({ Name, Node }) => `${Node?.Name}/${Name}`);
+      const kept = ambiguous.map(located);
       if (kept.length === 0) return undefined;
       throw new Error(
         `The stack is removed, but several nodes have a volume of the same name, so these stay: ${kept.join(", ")}. Remove them under Volumes.`,
