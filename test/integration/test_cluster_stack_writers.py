@@ -155,6 +155,14 @@ def test_removing_a_stack_keeps_another_nodes_volume_of_the_same_name(cluster, o
     assert [node.direct.get(f"/volumes/{volume}").status for node in cluster] == [404, 404, 200]
 
 
+def test_a_rollback_that_ends_the_backups_says_so(one, tmp_path):
+    plugin.run(one, "backup", "target", "add", "ended", "/run/habit")
+    deploy(one, "backed", cwd=project(tmp_path, "data:/data"))
+    labeled = project(tmp_path, "data:/data", labels={"io.drover.backup.target": "ended"})
+    assert "loses its backup target" not in deploy(one, "backed", cwd=labeled)[1]
+    assert "backed_db loses its backup target" in plugin.run(one, "stack", "rollback", "--dry-run", "backed")[1]
+
+
 def test_a_database_is_neither_scaled_nor_cloned_onto_its_files(one, tmp_path):
     deploy(one, "once", cwd=project(tmp_path, f"./data:{DATABASE}"))
     scaled = one.cli("service", "scale", "once_db=2")

@@ -3,7 +3,9 @@
 #include <algorithm>
 #include <array>
 #include <functional>
+#include <ranges>
 
+#include "labels/storage_policy.h"
 #include "labels/text.h"
 #include "workloads/apps/model/fields.h"
 #include "workloads/apps/model/json_edit.h"
@@ -279,6 +281,16 @@ std::vector<std::string> volumeWarnings(const Changes& changes) {
         warnings.push_back("service " + change.name + " no longer mounts " + *each.before +
                            "; its data stays in that volume");
     }
+    // The label may have moved between the service and its containers.
+    auto targets = change.fields | std::views::filter([](const FieldChange& each) {
+                     return each.name.ends_with(labels::backupTargetLabel);
+                   });
+    if (change.action == Action::update && !targets.empty() &&
+        std::ranges::none_of(targets,
+                             [](const FieldChange& each) { return each.after.has_value(); }))
+      warnings.push_back("service " + change.name +
+                         " loses its backup target, so its data is no longer backed up unless a "
+                         "volume has a policy of its own");
   }
   return warnings;
 }

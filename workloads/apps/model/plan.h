@@ -88,7 +88,7 @@ Changes overwrittenDrift(Changes drift, const Changes& changes);
 using UpdateOrder = std::vector<std::pair<std::string, std::vector<std::string>>>;
 UpdateOrder inUpdateOrder(const Stack& stack, const StackSpecs& wanted, const StackSpecs& live);
 
-// Returns a warning for each volume that a service stops using.
+// Returns a warning for each volume that a service stops using, and for backups that end.
 std::vector<std::string> volumeWarnings(const Changes& changes);
 
 std::vector<api::Change> shownChanges(const Changes& changes, const Redaction& redaction);

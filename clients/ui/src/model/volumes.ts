@@ -87,6 +87,8 @@ export function removedRows(removed: VolumeStatus[]): VolumeRow[] {
 
 export function rowState({ status, unprotected, users, services }: VolumeRow): State {
   if (isRemoved(status)) return { tone: "off", text: "Removed" };
+  // A volume keeps its status after its last schedule has been removed.
+  if (status?.Protect && volumeState(status).tone === "ok") return { tone: "warn", text: "Unprotected" };
   if (status) return volumeState(status);
   if (unprotected) return { tone: unprotected.LastError ? "bad" : "warn", text: "Unprotected" };
   if (users.length > 0) return { tone: "ok", text: "In use" };
