@@ -380,6 +380,12 @@ base::Task<api::Plan> Planner::rollBack(DeployRequest request, std::optional<uin
   if (!request.restoresData)
     draft.plan.warnings.push_back(std::string("a rollback does not restore the data in volumes") +
                                   (current.takesSnapshots ? " unless you pass --with-data" : ""));
+  if (link && !earlier->commit.starts_with(link->remote.text() + "@"))
+    draft.plan.warnings.push_back("revision " + std::to_string(earlier->number) +
+                                  " is from another source, but the stack still follows " +
+                                  link->remote.text() +
+                                  " and will deploy its next commit; to change that, deploy with "
+                                  "--git, or choose Change repository in the web UI");
   // The rollback ends the deploy of that commit, and the next poll must not take it for a new one.
   if (const std::string pending = builds_.pendingCommit(draft.stack); !pending.empty()) {
     draft.stack.git->commit = pending;

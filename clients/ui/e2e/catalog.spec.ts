@@ -319,10 +319,13 @@ test("a stack from Git is read-only, syncs, and follows another directory", asyn
   await checkLooks(page, "change-repository");
   await submit(page, "Review", { Repository: `${repository.url}#main:moved` });
   await complete(page, "Deploy");
-  await expect(page.getByLabel("Content of app.yml")).toContainText("moved");
+  await expect(page.getByLabel("Content of moved/app.yml")).toContainText("moved");
   expect(JSON.parse(drover("api", "/drover/stacks/site"))).toMatchObject({
     Git: { Dir: "moved", Files: ["app.yml"], Poll: "60m" },
   });
+
+  const rollback = drover("api", "--request=POST", "/drover/stacks/site/rollback?dry-run=1&to=1");
+  expect(rollback).toContain(`the stack still follows ${repository.url}#main:moved`);
 
   await page.goto("settings");
   await button(page, "Create sync webhook").click();

@@ -91,7 +91,7 @@ export function review(
 }
 
 function originOf({ Git, Revision }: StackRecord): string {
-  if (Git) return `Read-only, from ${Git.URL}${Git.Ref && `#${Git.Ref}`}; revision ${Revision}`;
+  if (Git) return `Revision ${Revision}, read-only. The stack follows ${Git.URL}${Git.Ref && `#${Git.Ref}`}`;
   return Revision > 0
     ? `Revision ${Revision}`
     : "Generated from the services. Deploy it to create the first revision.";
