@@ -164,6 +164,9 @@ test("a dead node is removed, and its volume continues from a replica", async ({
     "-c",
     "echo kept > /data/file",
   );
+  await docker("run", "--rm", ...labels, "-v", "unprotected:/data", "busybox", "true");
+  const options = ["--init", "--no-resolve-image", "--mount=source=unprotected,target=/data"];
+  await docker("service", "create", "--quiet", "--name=waiting", ...options, "busybox", "sleep", "1d");
   drover("volume", "update", "orphan", "--label-add", "io.drover.snapshot.schedule=24h");
   drover("volume", "snapshot", "orphan");
   await page.goto("volumes/orphan");
@@ -186,6 +189,12 @@ test("a dead node is removed, and its volume continues from a replica", async ({
   await expect(button(page, "Take snapshot")).toBeAttached();
   expect(await docker("run", "--rm", "-v", "orphan:/data", "busybox", "cat", "/data/file")).toBe("kept");
   await docker("volume", "rm", "orphan");
+
+  await page.goto("services/waiting");
+  await expect(page.getByText("docker volume create unprotected").first()).toBeVisible();
+  await docker("volume", "create", "unprotected");
+  await expect(row(page, "waiting.1").first()).toContainText("Running");
+  await docker("service", "rm", "waiting");
 });
 
 test("a restart of droverd keeps the data and an unsaved edit", async ({ page }) => {

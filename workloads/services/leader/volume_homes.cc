@@ -295,13 +295,18 @@ base::Task<> VolumeHomes::write() {
 
 std::string whyPendingAt(const VolumeHomes::Home& home, const std::string& obstacle) {
   const std::string why = std::string(waitingForVolume) + home.volume + " is on node " +
-                          home.nodeName + ", which " + obstacle + "); make that node available";
+                          home.nodeName + ", which " + obstacle + "); " +
+                          (home.hasLeft ? "join that host again" : "make that node available");
   const bool isGone = home.isSilent || home.hasLeft;
   if (isGone && !home.replicaNode.empty())
     return why + ", or continue from the replica on " + home.replicaNode +
            " with \"docker drover volume promote " + home.volume + "\"";
   if (isGone && home.isManaged)
     return why + ", or restore a backup with \"docker drover volume restore\"";
+  if (home.hasLeft)
+    return why +
+           "; to give up the data and start with an empty volume, run \"docker volume create " +
+           home.volume + "\"";
   if (home.isDevice && !isGone)
     return why +
            ", or stop the service, copy its files to another node, and run \"docker volume rm " +

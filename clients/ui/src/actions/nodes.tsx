@@ -159,10 +159,10 @@ export function removeNode(node: ClusterNode): Action {
     permission: "admin",
     title: `Remove ${name}`,
     description:
-      "The node can no longer rejoin with its certificate. Data that only this node has is lost to the cluster.",
+      "The node can no longer rejoin with its certificate. Its bind mounts, and its volumes without snapshots or backups, are lost to the cluster.",
     fields: {
       force: {
-        label: "Remove it even if it may have the only copy of a volume",
+        label: "Remove it even if it may have the only copy of a protected volume",
         kind: "check",
         about: "only copy",
         hint: "Choose this only if the server is off for good. Replicas and backups elsewhere stay.",
@@ -170,7 +170,8 @@ export function removeNode(node: ClusterNode): Action {
     },
     confirmation: name,
     isDangerous: true,
-    command: ({ force }) => docker("node rm", force && "--force", name),
+    // A server that has joined again has the same name.
+    command: ({ force }) => docker("node rm", force && "--force", node.ID),
     async run({ force }) {
       const route = path`/nodes/${node.ID}`;
       // With force, the daemon would also remove a node that has returned.

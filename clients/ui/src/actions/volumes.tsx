@@ -186,13 +186,15 @@ export function verifyVolume(volume: string, status: VolumeStatus): Action {
   });
 }
 
-export function promoteReplica({ Name, Home, State }: VolumeStatus): Action {
+/** `hasSuccessor` means that the home's server has joined again as a new node. */
+export function promoteReplica({ Name, Home, State }: VolumeStatus, hasSuccessor = false): Action {
+  const next = hasSuccessor ? ` Also remove the old ${Home} under Nodes, or its tasks are not replaced.` : "";
   const cause = State === "lost" ? "has lost it" : "is down";
   return action({
     label: "Promote a replica",
     permission: "manage",
     title: `Promote a replica of ${Name}`,
-    description: `Its home, ${Home}, ${cause}. Writes since the replica's last sync will be missing.`,
+    description: `Its home, ${Home}, ${cause}. Writes since the replica's last sync will be missing.${next}`,
     confirmation: Name,
     isDangerous: true,
     needsQuorum: true,

@@ -127,7 +127,7 @@ function Summary({
   const never = hasHome ? "Never" : "Unknown, because its node has left the cluster";
   const replicas = status?.Replicas.map(({ Node, SyncedAt }) => (
     <div key={Node}>
-      {Node}, synced <Time value={SyncedAt} never="never" />
+      {Node}, synced <Time value={SyncedAt} never={hasHome ? "never" : "at an unknown time"} />
     </div>
   ));
   return (
@@ -138,7 +138,12 @@ function Summary({
       ))}
       <Facts
         rows={[
-          ["Node", node && <Link href={linkTo("nodes", node)}>{node}</Link>],
+          [
+            "Node",
+            status && !hasHome
+              ? "It has left the cluster"
+              : node && <Link href={linkTo("nodes", node)}>{node}</Link>,
+          ],
           ["Services", services?.[0] && services.join(", ")],
           ["Driver", volume?.Driver],
           ["Created", volume && <Time value={volume.CreatedAt} />],
@@ -188,7 +193,7 @@ function Details({ row }: { row: VolumeRow }): ReactElement {
         needsHome ? actions.promoteReplica(status) : canHavePolicy && actions.takeSnapshot(name, status)
       }
       actions={[
-        !needsHome && mayNeedHome && actions.promoteReplica(status),
+        !needsHome && mayNeedHome && actions.promoteReplica(status, true),
         canHavePolicy && editPolicy(name, status, targets),
         canHavePolicy && isOfEngine && others.length > 0 && actions.moveVolume(name, others),
         status && actions.verifyVolume(name, status),
