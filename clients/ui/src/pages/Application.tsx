@@ -36,9 +36,16 @@ function Protection({ row }: { row: VolumeRow }): ReactNode {
   );
 }
 
-function Data({ containers }: { containers: Container[] }): ReactNode {
+interface Members {
+  containers: Container[];
+  services: string[];
+}
+
+function Data({ containers, services }: Members): ReactNode {
   const ids = new Set(containers.map((each) => each.Id));
-  const rows = useVolumeRows().filter(({ users }) => users.some(({ Id }) => ids.has(Id)));
+  const rows = useVolumeRows().filter(
+    (row) => row.users.some(({ Id }) => ids.has(Id)) || row.services?.some((name) => services.includes(name)),
+  );
   const targets = useBackupTargets();
   const isClustered = useIsClustered();
   if (rows.length === 0) return null;
@@ -120,11 +127,10 @@ function ownerOf(container: Container): string {
   return project && service ? `${project}_${service}` : containerName(container);
 }
 
-export default function Application(props: { containers: Container[]; services: string[] }): ReactElement {
-  const { containers, services } = props;
+export default function Application({ containers, services }: Members): ReactElement {
   return (
     <>
-      <Data containers={containers} />
+      <Data containers={containers} services={services} />
       <Jobs owners={[...services, ...containers.flatMap((each) => [ownerOf(each), containerName(each)])]} />
     </>
   );
