@@ -100,6 +100,8 @@ base::Task<> Runner::deliverFirst(Queue& queue) {
   base::milliseconds pause = outcome.retryAfter;
   if (!told.ok() && ++queue.failures < maxAttempts) {
     pause = std::max(pause, hookBackoff.delayAfter(static_cast<uint64_t>(queue.failures - 1)));
+    // The remaining attempts could take hours.
+    if (pause > std::chrono::minutes(1)) queue.missedEvent = first.event.name;
   } else {
     if (!told.ok())
       log_.warn("hook failed",
@@ -107,8 +109,8 @@ base::Task<> Runner::deliverFirst(Queue& queue) {
     queue.missedEvent = told.ok() ? "" : first.event.name;
     queue.failures = 0;
     queue.waiting.pop_front();
-    onResult_();
   }
+  onResult_();
   if (pause.count() == 0) co_return;
   queue.isPaused = true;
   queue.pause.start(pause, [this, &queue] {

@@ -59,7 +59,7 @@ class Runner {
     std::deque<Notification> waiting;
     int failures = 0;  // of the first one
     bool isPaused = false;
-    std::string missedEvent;  // the name of the last event that ran out of attempts
+    std::string missedEvent;  // the name of the last event that was dropped, or has to wait long
     base::Timer pause;
   };
   // Shared with the deliveries in progress, during which a hook may be removed.
