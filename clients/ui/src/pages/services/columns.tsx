@@ -9,7 +9,7 @@ import { stateColumn } from "../../components/List";
 import { Squares, type Square } from "../../components/Squares";
 import { Middle, Ports, Time } from "../../components/values";
 import { seconds } from "../../model/format";
-import { serviceState } from "../../model/states";
+import { serviceState, type State } from "../../model/states";
 
 export function serviceName(service: Service): string {
   return service.Spec.Name;
@@ -28,10 +28,11 @@ function Replicas({ service }: { service: Service }): ReactElement {
   const { RunningTasks: running = 0, DesiredTasks: desired = 0 } = service.ServiceStatus ?? {};
   const scale = scaleService(service);
   const obstacleOf = useObstacle();
+  const idle: State = { tone: serviceState(service).tone === "off" ? "off" : "warn", text: "not running" };
   const squares = Array.from({ length: Math.min(Math.max(running, desired), 8) }, (_, index): Square => ({
     key: String(index),
     name: "Task",
-    state: index < running ? { tone: "ok", text: "running" } : { tone: "warn", text: "not running" },
+    state: index < running ? { tone: "ok", text: "running" } : idle,
   }));
   const text = `${running}/${desired}`;
   return (
