@@ -160,10 +160,11 @@ void LiveConfig::checkRoutes(const Config& next) const {
           return each.name == used.name && each.collidesWith(used) && each.kind == used.kind;
         };
         if (std::ranges::any_of(before, isSame) && std::ranges::none_of(entries, isSame))
-          throw std::runtime_error(("lb_entrypoints: route " + route.router.name)
-                                       .append(" uses the entrypoint ")
-                                       .append(used.name)
-                                       .append("; keep it, or use --force"));
+          throw std::runtime_error(
+              ("lb_entrypoints: route " + route.router.name)
+                  .append(" uses the entrypoint ")
+                  .append(used.name)
+                  .append("; keep its name, address and port, or use --force"));
       }
     }
   }
