@@ -6,6 +6,7 @@ import { removal } from "./removal";
 export const gitFields = {
   url: {
     label: "Repository",
+    about: "has no branch or tag",
     placeholder: "https://git.example.com/apps.git#main",
     isRequired: true,
     hint: "HTTPS or SSH. Append #REF or #REF:DIR for a branch, a tag or a directory.",
