@@ -1,7 +1,7 @@
 // The UI drops no warning, and shows nothing as working that a client could not use.
 
-import { button, complete, dialogOf, expect, row, test, violationsOf } from "./fixtures";
-import { docker, lab, nodeName } from "./lab";
+import { button, checkLooks, complete, dialogOf, expect, row, test, violationsOf } from "./fixtures";
+import { docker, drover, lab, nodeName } from "./lab";
 
 test.use({ expectsFailedRequests: true });
 
@@ -96,4 +96,20 @@ test("what ran on a lost node is a problem", async ({ page }) => {
   await expect(page.getByRole("status", { name: "Connection" })).toBeEmpty();
   await docker("service", "rm", "lost_db");
   await docker("rm", "-f", "lost-plain");
+});
+
+test("a notification target that misses an event is a problem", async ({ page }) => {
+  const target = { Name: "pager", URL: "http://127.0.0.1:9/closed", Events: ["container-died"] };
+  drover("api", "/drover/notifications", "--data", JSON.stringify(target));
+  await docker("run", "-d", "--name=fails", "-l", `io.drover.node=${nodeName(2)}`, "busybox", "false");
+  await page.goto("");
+  const problem = page.getByRole("link", { name: /^pager/ });
+  await expect(problem).toContainText(`Deliveries fail on ${nodeName(2)}`, { timeout: 120_000 });
+  await problem.click();
+  await expect(row(page, "pager")).toContainText("Deliveries fail");
+  await row(page, "pager").scrollIntoViewIfNeeded();
+  await checkLooks(page, "failing-target");
+  drover("notify", "rm", "--force", "pager");
+  await docker("rm", "fails");
+  await expect.poll(() => docker("info", "--format", "{{.Warnings}}")).not.toContain("pager");
 });
