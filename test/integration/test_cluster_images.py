@@ -365,6 +365,19 @@ def test_containers_of_an_image_that_only_a_silent_host_has(cluster, one, two):
         os.kill(two.host.pid, signal.SIGCONT)
 
 
+def test_a_transfer_from_an_outdated_source_does_not_take_the_tag_back(cluster, one, two, third, tmp_path):
+    """The request between nodes stands in for a transfer whose source was chosen just before the build."""
+    old = build(two, "overtaken", "old")
+    assert run_printing(two, third, "overtaken") == "old"
+    new = build(two, "overtaken", "NEW")
+    wait_until(lambda: one.api.get("/images/overtaken/json").json()["Id"] == new != old)
+    two.copy_identity(tmp_path / "two")
+    two.host.run("curl", "-sSf", "--insecure", "--cert", f"{tmp_path}/two/cert.pem", "--key", f"{tmp_path}/two/key.pem",
+                 "--data", json.dumps({"image": "overtaken", "from": third.id()}),
+                 f"https://{one.host.address}:2377/drover/v1/images/fetch")  # fmt: skip
+    assert [run_printing(one, each, "overtaken") for each in cluster] == ["NEW"] * 3
+
+
 def test_a_tag_that_moves_by_another_node_moves_back_and_forth(cluster, one, two, third):
     first, second = build(one, "swing:1", "first"), build(two, "swing:2", "second")
     assert run_printing(third, third, "swing:1") == "first"

@@ -22,6 +22,17 @@ constexpr base::milliseconds fetchedIsListedWithin(60'000);
 constexpr size_t maxFetched = 1'000;
 constexpr int mostFollowedMoves = 3;
 
+// Returns the ID of the image that has this tag in the node's records, or an empty string.
+std::string taggedImageOn(const cluster::Records& records, const cluster::NodeId& node,
+                          const std::string& tag) {
+  const std::string_view prefix = catalog::imageKind.prefix;
+  catalog::Records candidates;
+  records.eachOf(node, prefix, [&](const std::string& key, const cluster::Record& record) {
+    if (record.value.contains(tag)) candidates[key.substr(prefix.size())] = record.value;
+  });
+  return catalog::tagsIn(candidates)[tag];
+}
+
 }  // namespace
 
 ImageTransfer::ImageTransfer(base::Loop& loop, docker::Engine& engine, const cluster::Nodes& nodes,
@@ -113,9 +124,14 @@ base::Task<> ImageTransfer::run(std::string image, cluster::Node from,
 base::Task<> ImageTransfer::receive(std::string image, cluster::Node from, Transfer& transfer) {
   // Without the record of an image that was just built, our copy would count as a newer image.
   co_await catchUpWith_(from);
-  if (std::string meant = locator_.meaning(image); !meant.empty()) {
+  // The tag may have moved since the source was chosen. The source then sends the former image,
+  // which must not take the tag back.
+  const std::string name = docker::listedImageName(image);
+  std::string expected = taggedImageOn(records_, from.id, name);
+  if (expected.empty()) expected = locator_.meaning(image);
+  if (!expected.empty()) {
     if (fetched_.size() >= maxFetched) fetched_.clear();
-    fetched_[docker::listedImageName(image)] = {std::move(meant)};
+    fetched_[name] = {std::move(expected)};
   }
   co_await load(image, std::move(from), transfer);
   // The copy may have another ID here, which only its record reveals.
