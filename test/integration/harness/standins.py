@@ -49,7 +49,8 @@ def _libraries(program: Path) -> dict[str, Path]:
 def _import(node, tag: str, programs: dict[str, Path], folders: tuple[str, ...] = (), entrypoint: str = "") -> None:
     """Imports busybox with these programs and their libraries, and with these folders of the Debian packages."""
     busybox = Path("/bin/busybox")
-    files = {"/bin/busybox": busybox} | programs
+    # The loader needs its cache for libraries outside its default directories, such as those of another GCC.
+    files = {"/bin/busybox": busybox, "/etc/ld.so.cache": Path("/etc/ld.so.cache")} | programs
     for program in programs.values():
         files |= _libraries(program)
     with tempfile.NamedTemporaryFile() as archive:
