@@ -114,7 +114,7 @@ def test_completion(one):
 
     run_on(one, one, "shop", start=False)
     assert completed("do") == ["doctor"]
-    assert completed("cert", "") == ["add", "ls", "rm"]
+    assert completed("cert", "") == ["add", "ls", "retry", "rm"]
     assert completed("doctor", "--b") == ["--bundle"]
     assert completed("doctor", "--format", "") == ["json", "table"]
     assert completed("why", "sh") == ["shop"]
