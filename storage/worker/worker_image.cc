@@ -85,6 +85,9 @@ ImageFiles findImageFiles(const std::string& restic) {
   }
   if (const char* authorities = base::systemCaFile(); std::filesystem::exists(authorities))
     files.paths["/etc/ssl/certs/ca-certificates.crt"] = authorities;
+  // Without its cache, the loader finds no library in a directory such as /usr/local/lib.
+  if (const char* cache = "/etc/ld.so.cache"; std::filesystem::exists(cache))
+    files.paths[cache] = cache;
   std::ostringstream versions;
   versions << base::sha256(volumeProgram());
   for (const auto& [name, path] : files.paths) {

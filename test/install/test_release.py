@@ -88,6 +88,19 @@ def test_one_line_leads_to_a_working_cluster_and_ui(release, debian, tmp_path):
         assert not (servers.root(1) / "var/lib/drover/before-upgrade/stale").exists()
 
 
+def test_storage_works_on_a_host_with_libraries_of_its_own(release, tmp_path):
+    with Servers("libraries", 1, tmp_path) as servers, served(servers, release.parent):
+        servers.shell(1, "cp /usr/lib/*-linux-gnu/libacl.so.1 /usr/local/lib; ldconfig")
+        assert "/usr/local/lib/libacl.so.1" in servers.shell(1, "ldd /usr/bin/tar")
+        succeeds(one_line(servers, 1))
+        servers.load_busybox(1)
+        servers.shell(1, "docker volume create --label io.drover.snapshot.schedule=1h data; "
+                         "docker run --rm -v data:/data busybox touch /data/file")
+        servers.shell(1, "docker drover volume snapshot data --name first")
+        servers.shell(1, "docker drover volume export data@first >/root/data.tar")
+        assert "file" in servers.shell(1, "tar -tf /root/data.tar").split()
+
+
 def test_the_line_of_the_web_ui_joins_a_bare_server(release, tmp_path):
     """The line has the form that Nodes > Add node shows."""
     with Servers("joining", 2, tmp_path) as servers, served(servers, release.parent):
