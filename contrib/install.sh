@@ -333,8 +333,8 @@ read_deb() {
   # A package that was built for one release of Debian has only the programs that are too old there.
   for each in restic wireguard-go; do grep -q "libexec/drover/$each\$" "$work/files" || uncarried="$uncarried $each"; done
   [ -n "$is_new" ] || return 0
-  # A package that carries its libraries fits every release.
-  [ -n "$installed" ] || ! grep -q libexec/drover/lib/ "$work/files" || return 0
+  # A package that carries all of its libraries, and not only the C++ runtime, fits every release.
+  [ -n "$installed" ] || ! grep -q libexec/drover/lib/libuv "$work/files" || return 0
   update_lists >/dev/null
   quietly "the package does not fit this release of the distribution" apt_get --simulate --allow-downgrades install "$file"
 }
