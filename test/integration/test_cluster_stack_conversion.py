@@ -245,6 +245,7 @@ def test_a_deploy_warns_if_a_new_loopback_port_moves_a_route(cluster):
     cluster[0].docker("service", "update", "--detach", "--label-add", "io.drover.lb.web.port=80", "moved_web")
     done = cluster[0].cli(*update)
     assert done.returncode == 0 and b"instead of" not in done.stderr
+    cluster[0].docker("stack", "rm", "moved")
 
 
 def test_a_route_to_the_host_network_is_refused_or_draws_a_warning(cluster):
