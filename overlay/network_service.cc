@@ -12,6 +12,7 @@
 #include "docker/heads.h"
 #include "overlay/model/allocation.h"
 #include "overlay/model/default_network.h"
+#include "overlay/model/engine_part.h"
 #include "overlay/model/network_request.h"
 
 namespace overlay {
@@ -22,6 +23,8 @@ using ClaimVerdict = cluster::ClaimResult::Verdict;
 constexpr std::string_view overlaps = "Pool overlaps with other one on this address space";
 // Somebody who has claimed the name makes a network of it, or gives it back.
 constexpr base::milliseconds claimWait(2'000), claimRetry(20);
+// A node reports within this time that a route is gone.
+constexpr base::milliseconds routeWait(2'000);
 constexpr base::milliseconds removeTimeout(30'000);
 // Of ours, so that they are nobody else's (swarm mode begins at 4096).
 constexpr uint32_t firstVni = 0x800000, vnis = 0x7fffff;
@@ -80,6 +83,7 @@ base::Task<NetworkService::Created> NetworkService::create(Network network) {
   if (isUsed(network.name) || claim.verdict == ClaimVerdict::held) {
     created.refusal = {409, nameInUse(network.name)};
   } else {
+    co_await awaitRemovedRoutes(network.pools);
     std::string subnetKey;
     created.refusal = co_await claimPools(network, holder, subnetKey);
     if (created.refusal.ok()) created = co_await createNamed(std::move(network));
@@ -99,6 +103,14 @@ bool NetworkService::isUsed(const std::string& name) const {
   const Network* known = parts_.directory.find(name);
   return (known && known->name == name) ||
          !parts_.held.holders(docker::ObjectKind::network, name).empty();
+}
+
+// A client may have just removed a single-host network in order to create this one in its place.
+base::Task<> NetworkService::awaitRemovedRoutes(std::vector<Pool> pools) const {
+  const auto isBlocked = [this](const Pool& each) { return !routeOverlapOf(each.subnet).empty(); };
+  const base::Time until = parts_.loop.now() + routeWait;
+  while (std::ranges::any_of(pools, isBlocked) && parts_.loop.now() < until)
+    co_await base::sleepFor(parts_.loop, claimRetry);
 }
 
 // As choosePools(), and no other network gets the first of them until the claim `key` is released,
@@ -208,9 +220,14 @@ std::string NetworkService::overlapOf(const Subnet& subnet) const {
       if (each.subnet.overlaps(subnet)) return std::string(overlaps) + ": network " + network.name;
     }
   }
+  return routeOverlapOf(subnet);
+}
+
+// An unknown bridge of ours may have no network in its engine, so only that engine can refuse.
+std::string NetworkService::routeOverlapOf(const Subnet& subnet) const {
   for (const auto& [node, facts] : parts_.dataPath.hosts()) {
     for (const MeshFacts::Route& each : facts.routes) {
-      if (!each.to.overlaps(subnet)) continue;
+      if (!each.to.overlaps(subnet) || isBridgeName(each.interface)) continue;
       std::string name(node.text());
       for (const cluster::Node& known : parts_.nodes.nodes()) {
         if (known.id == node) name = known.name;

@@ -70,6 +70,8 @@ class NetworkService {
   base::Task<base::Status> claimPools(Network& network, std::string holder, std::string& key);
   std::optional<Subnet> freeDefaultSubnet(const std::vector<Subnet>& claimed) const;
   std::string overlapOf(const Subnet& subnet) const;
+  std::string routeOverlapOf(const Subnet& subnet) const;
+  base::Task<> awaitRemovedRoutes(std::vector<Pool> pools) const;
   std::vector<Subnet> taken(std::vector<Subnet> claimed) const;
   void chooseWay(Network& network) const;
   base::Task<Created> createNamed(Network network);

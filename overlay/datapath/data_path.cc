@@ -103,7 +103,8 @@ void DataPath::follow(catalog::RecordFeed& feed) {
                work_.wake();
            },
            [this](const cluster::NodeId&, const std::string&) { work_.wake(); }});
-  parts_.directory.onChange([this](const Network& network, bool) {
+  parts_.directory.onChange([this](const Network& network, bool isGone) {
+    if (isGone && isActive_) deletedBridges_.insert(bridgeName(network));
     if (bridged_.contains(tunnelName(network))) work_.wake();
     work_.wakeAfter(elsewhereTogether);
   });
@@ -130,6 +131,7 @@ void DataPath::exited() {
   measuredMtu_ = 0;
   done_ = {};
   fastPath_.clear();
+  deletedBridges_.clear();
   probes_.ask({}, {}, 0);
 }
 
@@ -149,13 +151,24 @@ void DataPath::tellFacts() {
       interfaceMtu_ = found.mtu;
       if (found.mtu > 0) own_.mtu = std::clamp<uint32_t>(found.mtu, leastMtuOfV6, UINT16_MAX);
       if (measuredMtu_ > 0) own_.mtu = std::min(own_.mtu, measuredMtu_);
-      own_.routes = foreignRoutes(std::move(found.routes), parts_.directory);
+      updateRoutes(std::move(found.routes));
       own_.clients = std::move(found.clients);
     } catch (const std::exception& failed) {
       parts_.log.warn("cannot read this host's MTU and routes", {{"reason", failed.what()}});
     }
   }
   parts_.records.put(meshRecord, encode(own_));
+}
+
+// Returns whether the routes have changed. The bridge of a deleted network can remain for a while,
+// and must not block its subnet.
+bool DataPath::updateRoutes(std::vector<MeshFacts::Route> routes) {
+  std::erase_if(deletedBridges_, [&](const std::string& bridge) {
+    return !std::ranges::contains(routes, bridge, &MeshFacts::Route::interface);
+  });
+  routes = foreignRoutes(std::move(routes), parts_.directory);
+  std::erase_if(routes, [&](const auto& each) { return deletedBridges_.contains(each.interface); });
+  return std::exchange(own_.routes, routes) != routes;
 }
 
 std::optional<Address> DataPath::dataAddressOf(const cluster::Node& node) const {
@@ -326,6 +339,7 @@ void DataPath::tell(const KernelReport& report) {
   }
   if (report.clients && std::exchange(own_.clients, *report.clients) != *report.clients)
     parts_.records.put(meshRecord, encode(own_));
+  if (report.routes && updateRoutes(*report.routes)) parts_.records.put(meshRecord, encode(own_));
   if (std::exchange(own_.acceptsRouted, report.acceptsRouted) != report.acceptsRouted)
     parts_.records.put(meshRecord, encode(own_));
   if (report.wasFlushed) {

@@ -113,6 +113,7 @@ class DataPath {
   void entered(const cluster::Endpoint& listen);
   void exited();
   void tellFacts();
+  bool updateRoutes(std::vector<MeshFacts::Route> routes);
   Address addressV4() const;
   std::optional<Address> dataAddressOf(const cluster::Node& node) const;
   std::string issuer() const;
@@ -160,6 +161,7 @@ class DataPath {
   std::string fastPath_;           // as Kernel::speedUp told
   std::set<Mac> tunneled_;         // the containers whose frames the fast path sends to other hosts
   std::set<std::string> bridged_;  // tunnels of networks that this host has a part of
+  std::set<std::string> deletedBridges_;  // of deleted networks, while they have a route
   catalog::Controller work_, speedUp_;
   base::Scope watches_;
 };

@@ -130,6 +130,20 @@ ClientFacts clientFacts(Netlink& netlink, bool hasTunnel) {
   return facts;
 }
 
+// Returns the routes that can conflict with a network. The bridges of networks are among their
+// devices, because the host can keep some from a previous cluster.
+std::vector<MeshFacts::Route> routesOf(Netlink& netlink) {
+  const Subnet linkLocal = *Subnet::parse("fe80::/10");  // each container adds such a route
+  std::vector<MeshFacts::Route> routes = netlink.routes();
+  std::erase_if(routes, [&](const auto& each) {
+    return linkLocal.contains(each.to) ||
+           (each.interface.starts_with(devicePrefix) && !isBridgeName(each.interface));
+  });
+  std::ranges::stable_partition(routes, std::not_fn(isBridgeName), &MeshFacts::Route::interface);
+  if (routes.size() > maxRoutes) routes.resize(maxRoutes);
+  return routes;
+}
+
 // An engine that fails to create a network can leave its bridge behind, whose route would take the
 // traffic of the next network with that subnet. The engine has no two networks that overlap.
 void removeLeftoverBridges(Netlink& netlink, const Tunnels& tunnels) {
@@ -247,6 +261,7 @@ KernelReport carryOut(const KernelPlan& plan, KernelDone before) {
     bool hasTunnel = false;
     attempt([&] { hasTunnel = setUpClientTunnel(netlink, plan, report.done.tables); });
     attempt([&] { report.clients = clientFacts(netlink, hasTunnel); });
+    attempt([&] { report.routes = routesOf(netlink); });
   }
   attempt([&] { report.interfaceMtu = netlink.interfaceOf(plan.dataAddress).mtu; });
   if (plan.isEncrypted && plan.asksPeers) attempt([&] { report.peers = meshState().peers; });
@@ -292,10 +307,7 @@ MeshFacts describe(const Address& address) {
   Netlink netlink;
   MeshFacts facts;
   facts.mtu = netlink.interfaceOf(address).mtu;
-  facts.routes = netlink.routes();
-  std::erase_if(facts.routes,
-                [](const auto& each) { return each.interface.starts_with(devicePrefix); });
-  if (facts.routes.size() > maxRoutes) facts.routes.resize(maxRoutes);
+  facts.routes = routesOf(netlink);
   // It has its address once a pass has set it up, and keeps it while droverd is stopped.
   facts.clients = clientFacts(netlink, netlink.addressesByDevice().contains(clientDevice));
   return facts;

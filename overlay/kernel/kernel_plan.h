@@ -63,6 +63,7 @@ struct KernelReport {
   std::optional<ClientFacts> clients;  // empty if the pass did not find out
   bool acceptsRouted = false;          // see routed_path.h
   uint32_t interfaceMtu = 0;           // of the plan's dataAddress; 0 if no interface has it
+  std::optional<std::vector<MeshFacts::Route>> routes;  // empty if the pass did not find out
 };
 
 // What is done in the kernel; tests have another one.

@@ -50,8 +50,10 @@ std::vector<MeshFacts::Route> Netlink::routes() {
                   nl_addr_get_prefixlen(to) > 0;
     if (!counts) return;
     int prefix = static_cast<int>(nl_addr_get_prefixlen(to));
-    found.push_back(
-        {{*first, prefix}, libnl::nameOf(links().get(), rtnl_route_nh_get_ifindex(hop))});
+    const int index = rtnl_route_nh_get_ifindex(hop);
+    std::string device = libnl::nameOf(links().get(), index);
+    const bool isNewerThanLinks = index != 0 && device.empty();
+    if (!isNewerThanLinks) found.push_back({{*first, prefix}, std::move(device)});
   });
   return found;
 }
