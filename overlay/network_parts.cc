@@ -1,11 +1,13 @@
 #include "overlay/network_parts.h"
 
 #include <algorithm>
+#include <format>
 #include <utility>
 
 #include "base/fault.h"
 #include "base/json.h"
 #include "base/url.h"
+#include "cluster/catalog/locator.h"
 #include "docker/drawn_address.h"
 #include "docker/kept_names.h"
 #include "docker/merge_json.h"
@@ -167,9 +169,24 @@ base::Task<base::Status> NetworkParts::makePart(std::string id) {
   base::HttpCall call =
       catalog::changeCall("POST", "/networks/create", std::move(body), makeTimeout);
   catalog::NodeReply made = co_await parts_.nodeClient.call(here, std::move(call));
-  if (made.status != 201) co_return catalog::refusalOf(made);
+  if (made.status != 201) co_return co_await withOverlap(catalog::refusalOf(made), std::move(id));
   parts_.log.info("network created on this node's engine", {{"network", id}});
   co_return base::Status();
+}
+
+// The engine's refusal does not say which of its networks has the subnet.
+base::Task<base::Status> NetworkParts::withOverlap(base::Status refusal, std::string id) const {
+  const catalog::NodeReply list =
+      co_await parts_.nodeClient.get(catalog::NodeClient::here(), "/networks");
+  const Network* network = parts_.directory.find(id);
+  const std::string other = network ? overlappingNetwork(list.body, *network) : "";
+  const auto self = catalog::nodeCalled(parts_.nodes, parts_.nodes.self().text());
+  if (other.empty() || !self) co_return refusal;
+  co_return base::Status{
+      refusal.code(),
+      std::format("{0}: network {1} overlaps the single-host network {2} of node {3}; remove that "
+                  "one with \"docker network rm {3}/{2}\", or use another subnet",
+                  refusal.why(), network->name, other, self->name)};
 }
 
 // Of which we give addresses to containers.

@@ -106,6 +106,7 @@ class NetworkParts {
   base::Task<Joined> joinedBy(std::string container) const;
   void takeNames(docker::CreateRequest& request, docker::CreateRequest::Endpoints& endpoints) const;
   base::Task<base::Status> makePart(std::string id);
+  base::Task<base::Status> withOverlap(base::Status refusal, std::string id) const;
   base::Task<base::Status> takeBlock(std::string id);
   base::Task<base::Status> address(std::string id, std::string& endpoint, AddressHints hints);
   base::Task<> tidy();

@@ -101,4 +101,18 @@ std::string partRequest(const Network& network, const cluster::NodeId& node,
   return json.endObject().endObject().text();
 }
 
+std::string overlappingNetwork(std::string_view list, const Network& network) {
+  const rapidjson::Document json = base::parseJson(list);
+  for (const rapidjson::Value& each : base::elements(json)) {
+    if (base::text(each, "Name") == network.name) continue;
+    for (const rapidjson::Value& config : base::elements(base::child(each, "IPAM"), "Config")) {
+      const std::optional<Subnet> subnet = Subnet::parse(base::text(config, "Subnet"));
+      const auto overlaps = [&](const Pool& pool) { return pool.subnet.overlaps(*subnet); };
+      if (subnet && std::ranges::any_of(network.pools, overlaps))
+        return std::string(base::text(each, "Name"));
+    }
+  }
+  return {};
+}
+
 }  // namespace overlay

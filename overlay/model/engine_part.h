@@ -37,5 +37,8 @@ EngineFirewall engineFirewall(std::string_view info);
 // The body of POST /networks/create for the engine of that node, which has a block of it.
 std::string partRequest(const Network& network, const cluster::NodeId& node,
                         EngineFirewall firewall);
+// Returns the name of a network in the engine's response to GET /networks whose subnet overlaps one
+// of this network, or an empty string.
+std::string overlappingNetwork(std::string_view list, const Network& network);
 
 }  // namespace overlay

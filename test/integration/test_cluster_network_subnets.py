@@ -2,7 +2,7 @@
 
 import pytest
 
-from harness.cluster import form
+from harness.cluster import await_agreement, form
 from harness.engine import wait_until
 from harness.spanning import inside, networked
 
@@ -78,3 +78,19 @@ def test_a_new_cluster_avoids_a_network_of_the_previous_one(nodes):
     one.docker("network", "create", "app")
     assert subnet_of(one, "app") != kept
     networked(one, one, "first")
+
+
+def test_the_error_names_a_network_of_the_previous_cluster(nodes):
+    one, two = nodes
+    kept = leave_with_a_network(two)
+    one.init()
+    one.docker("network", "create", "app")
+    assert subnet_of(one, "app") == kept
+    two.joined(one, one.token())
+    await_agreement(nodes)
+    wait_until(lambda: two.api.get("/networks/app").status == 200)
+    refused = one.cli("run", "--rm", f"--label=io.drover.node={two.name}", "--network=app", "busybox", "true")
+    assert refused.returncode != 0 and f'"docker network rm {two.name}/old"'.encode() in refused.stderr
+    one.docker("rm", "--force", "kept")
+    one.docker("network", "rm", f"{two.name}/old")
+    networked(one, two, "first")
