@@ -34,6 +34,16 @@ ServiceSpec withModeOf(ServiceSpec spec, const ServiceSpec& other) {
   return spec;
 }
 
+// A client older than API 1.44 writes a spec back without `"NoNewPrivileges": false`.
+bool isSameSpec(ServiceSpec one, ServiceSpec other) {
+  for (rapidjson::Document* json : {&one.json, &other.json}) {
+    const rapidjson::Value& container = part(part(*json, "TaskTemplate"), "ContainerSpec");
+    if (base::child(part(container, "Privileges"), "NoNewPrivileges").IsFalse())
+      (*json)["TaskTemplate"]["ContainerSpec"]["Privileges"].RemoveMember("NoNewPrivileges");
+  }
+  return one.json == other.json;
+}
+
 bool runsEarlierVersion(const Service& service, const ServiceDirectory& directory) {
   return std::ranges::any_of(directory.tasksOf(service.id), [&service](const auto& each) {
     return isLive(each.second) && each.second.revision != service.revision;
@@ -51,7 +61,7 @@ bool scalesUnfinishedUpdate(const Service& service, const ServiceSpec& spec,
                            asked.replicas > 0 && runsEarlierVersion(service, directory);
   return (mayRollBack || staysPaused) && !service.previous.empty() &&
          asked.mode == service.asked.mode && asked.replicas != service.asked.replicas &&
-         withModeOf(ServiceSpec(service.spec), spec).json == spec.json;
+         isSameSpec(withModeOf(ServiceSpec(service.spec), spec), spec);
 }
 
 std::vector<std::string> errorsOfNewSpec(const ServiceSpec& spec) {
@@ -286,7 +296,7 @@ void ServiceEdits::takeSpec(Service& service, const ServiceSpec& spec, const Upd
   const Mode mode = givenMode(ServiceSpec(service.spec));
   std::string name = service.asked.name, before = service.spec;
   std::string auth = update.keepsPreviousAuth ? service.previousAuth : service.auth;
-  const bool isUnchanged = ServiceSpec(before).json == spec.json;
+  const bool isUnchanged = isSameSpec(ServiceSpec(before), spec);
   // A member must not be able to send another user's credentials to a registry of the member's own.
   if (update.rights == Rights::member &&
       registryOfSpec(update.keepsPreviousAuth ? service.previous : before) !=
@@ -331,7 +341,7 @@ void ServiceEdits::goBack(Service& service) const {
   std::string before = std::move(service.spec);
   const ServiceSpec current(before), previous(service.previous);
   const ServiceSpec next = withModeOf(previous, current);
-  setSpec(service, next.json == current.json ? previous : next);
+  setSpec(service, isSameSpec(next, current) ? previous : next);
   service.previous = std::move(before);
   std::swap(service.auth, service.previousAuth);
   service.status = {UpdateStatus::State::rollbackStarted, base::wallTime(), Instant(0),
