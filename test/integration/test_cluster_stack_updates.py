@@ -773,8 +773,8 @@ def test_a_stack_does_not_start_beside_the_compose_project_with_its_volume(clust
     _, error = deploy(cluster[1], "twin", cwd=tmp_path, status=1)
     assert 'run "docker compose -p twin down"' in error
     # With the default network's name, the docker CLI would stop before it creates a service.
-    write(tmp_path, {"swarm.yaml": file + "\nnetworks: {default: {name: twin_swarm}}"})
-    refused = one.cli("stack", "deploy", "--detach", "--resolve-image=never", "-c", tmp_path / "swarm.yaml", "twin")
+    write(tmp_path, {"swarm.yaml": file + "\nnetworks: {default: {name: twin_swarm}}\nversion: '3.8'"})
+    refused = one.cli("stack", "deploy", "--resolve-image=never", "-c", tmp_path / "swarm.yaml", "twin")
     assert refused.returncode != 0 and b"docker compose -p twin down" in refused.stderr
     assert one.docker("service", "ls", "--quiet") == ""
     client.docker("compose", "-p", "twin", "down", cwd=tmp_path)
