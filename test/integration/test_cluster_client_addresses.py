@@ -69,7 +69,10 @@ def peer_of(connection, padding=0):
     """Returns the address that the server sees."""
     connection.sendall(b"x" * padding + b"\n")
     with connection.makefile("rb") as stream:
-        address, line = stream.readline().split(b" ")
+        response = stream.readline()
+    if not response:  # the engine's userland proxy accepts connections before the server listens
+        raise ConnectionError("closed without a response")
+    address, line = response.split(b" ")
     assert len(line) == padding + 1
     return address.decode()
 
