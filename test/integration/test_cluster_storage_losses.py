@@ -287,7 +287,9 @@ def test_a_short_partition_only_freezes_the_container(site):
 
 def test_a_frozen_container_never_runs_after_a_failover(site):
     site.form(fence_after="10s")
-    app = site.app(FAILS_OVER, script="trap 'touch /data/term' TERM; while true; do date >/data/beat; sleep 0.1; done")
+    # The writer is the first process. The engine resumes a container to kill it, so others can run for a moment.
+    script = "trap 'echo >/data/term' TERM; while true; do echo >/data/beat; sleep 0.1; done"
+    app = site.app(FAILS_OVER, "--init=false", script=script)
     app.snapshot()
     old, new, path = app.home, app.replica, app.path
     site.cut(old)
