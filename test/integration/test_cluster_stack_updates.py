@@ -3,7 +3,7 @@
 import json
 
 import pytest
-from harness import plugin
+from harness import plugin, toolchain
 from harness.cluster import await_agreement, clustered
 from harness.engine import wait_until
 from harness.services import ask, await_running, await_update, running, tasks
@@ -781,6 +781,8 @@ def test_a_stack_does_not_start_beside_the_compose_project_with_its_volume(clust
     deploy(one, "twin", cwd=tmp_path)
     assert run_in(one, "twin_db", "cat /data/table") == "row"
 
+    if not toolchain.IS_CURRENT:
+        return  # Compose 2.26 itself refuses the stack's network
     plugin.run(one, "stack", "stop", "twin")
     client.docker("compose", "-p", "twin", "up", "-d", cwd=tmp_path)
     assert "docker compose -p twin down" in plugin.error(one, "stack", "start", "twin")
