@@ -123,9 +123,9 @@ def test_the_tasks_of_a_members_stack_are_not_protected(node, client, tmp_path):
     with cleaned([node]):
         client.docker("stack", "deploy", "--compose-file", tmp_path / "stack.yml", "shop")
         await_running(node, "shop_web", 1, timeout=60)
-        containers = client.docker("ps", "--quiet", "--filter", "name=shop_web").split()
-        assert len(containers) == 2
-        for each in containers:
+        listing = "ps", "--quiet", "--filter", "name=shop_web"
+        wait_until(lambda: len(client.docker(*listing).split()) == 2, what="the task and its sidekick run")
+        for each in client.docker(*listing).split():
             assert client.docker("exec", each, "cat", "/run/secrets/key", "/page") == "wordswords"
         assert "WORD=visible" in client.docker("service", "inspect", "shop_web")
         client.docker("service", "logs", "shop_web")
