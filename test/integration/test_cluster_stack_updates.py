@@ -4,7 +4,7 @@ import json
 
 import pytest
 from harness import plugin, toolchain
-from harness.cluster import await_agreement, clustered
+from harness.cluster import await_agreement, clustered, saved_now
 from harness.engine import wait_until
 from harness.services import ask, await_running, await_update, running, tasks
 from harness.stacks import QUICK, SLEEPER, compose_option, deploy, on_host, remove_all, run_in, write
@@ -544,7 +544,12 @@ def test_a_new_leader_tells_a_finished_step_from_a_worker_without_the_engines_ev
     def ends(service):
         return [(each["Status"]["State"], each["Status"].get("Err")) for each in tasks(one, service)]
 
+    def has_stored_the_end(node):
+        stored = saved_now(node, f"service/{tasks(one, 'old_seed')[0]['ServiceID']}")
+        return b"TasksCompleted" in stored and b"UnfinishedStep" not in stored
+
     wait_until(lambda: ends("old_seed") == [("complete", None)], 60)
+    wait_until(lambda: all(map(has_stored_the_end, cluster)), 30, every=0.2)
     container = task_of(one, "old_worker")["Status"]["ContainerStatus"]["ContainerID"]
     for node in cluster:
         node.stop()
@@ -557,7 +562,7 @@ def test_a_new_leader_tells_a_finished_step_from_a_worker_without_the_engines_ev
         node.start()
     await_agreement(cluster, 30)
     wait_until(lambda: ends("old_worker") == [("complete", "it was stopped before it finished")], 60)
-    wait_until(lambda: ends("old_seed") == [("complete", None)], 30)
+    wait_until(lambda: ends("old_seed") == [("complete", None)], 30, what=lambda: ends("old_seed"))
 
 
 @pytest.mark.parametrize("depends_on", [{}, {"migrate": {"condition": "service_completed_successfully"}}])

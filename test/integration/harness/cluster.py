@@ -244,6 +244,17 @@ def saved(state, name):
     return value
 
 
+def saved_now(node, name):
+    """The same of a running node. Returns b"" if it is not stored yet, or was written during the copy."""
+    with tempfile.TemporaryDirectory() as directory:
+        try:
+            for file in node.state.glob("drover.db*"):
+                shutil.copy(file, directory)
+            return saved(Path(directory), name)
+        except (KeyError, OSError, sqlite3.DatabaseError):
+            return b""
+
+
 def form(nodes):
     """Makes one cluster of droverds that are in none; returns when each sees all as ready."""
     nodes[0].init()
@@ -307,13 +318,7 @@ def await_voters(nodes):
     ids = [each.id().encode() for each in nodes]
 
     def counts_all(node):
-        with tempfile.TemporaryDirectory() as directory:
-            try:
-                for file in node.state.glob("drover.db*"):
-                    shutil.copy(file, directory)
-                voters = saved(Path(directory), "voters")
-            except (KeyError, OSError, sqlite3.DatabaseError):  # not stored yet, or written during the copy
-                return False
+        voters = saved_now(node, "voters")
         return all(each in voters for each in ids)
 
     wait_until(lambda: all(map(counts_all, nodes)), every=0.1, what="all nodes are voters")
