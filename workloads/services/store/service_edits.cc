@@ -7,6 +7,7 @@
 #include "base/json.h"
 #include "base/rfc3339.h"
 #include "base/wall_clock.h"
+#include "docker/image_reference.h"
 #include "docker/registry_auth.h"
 #include "labels/decode.h"
 #include "workloads/services/spec/predefined_networks.h"
@@ -44,6 +45,16 @@ bool isSameSpec(ServiceSpec one, ServiceSpec other) {
   return one.json == other.json;
 }
 
+// The Docker CLI writes "docker.io/library/nginx" and "nginx" back as "nginx:latest".
+ServiceSpec withListedImage(ServiceSpec spec) {
+  const std::string image = docker::listedImageName(
+      base::text(part(part(spec.json, "TaskTemplate"), "ContainerSpec"), "Image"));
+  if (!image.empty())
+    spec.json["TaskTemplate"]["ContainerSpec"]["Image"].SetString(image.c_str(),
+                                                                  spec.json.GetAllocator());
+  return spec;
+}
+
 bool runsEarlierVersion(const Service& service, const ServiceDirectory& directory) {
   return std::ranges::any_of(directory.tasksOf(service.id), [&service](const auto& each) {
     return isLive(each.second) && each.second.revision != service.revision;
@@ -61,7 +72,8 @@ bool scalesUnfinishedUpdate(const Service& service, const ServiceSpec& spec,
                            asked.replicas > 0 && runsEarlierVersion(service, directory);
   return (mayRollBack || staysPaused) && !service.previous.empty() &&
          asked.mode == service.asked.mode && asked.replicas != service.asked.replicas &&
-         isSameSpec(withModeOf(ServiceSpec(service.spec), spec), spec);
+         isSameSpec(withListedImage(withModeOf(ServiceSpec(service.spec), spec)),
+                    withListedImage(spec));
 }
 
 std::vector<std::string> errorsOfNewSpec(const ServiceSpec& spec) {
@@ -355,7 +367,7 @@ void ServiceEdits::apply(Service& service, const ServiceSpec& spec, const Update
   if (update.rollsBack) {
     goBack(service);
   } else if (update.auth.empty() && scalesUnfinishedUpdate(service, spec, parts_.directory)) {
-    setSpec(service, spec);
+    setSpec(service, withModeOf(ServiceSpec(service.spec), spec));
     tryAnswerer(service);
     service.previous = withModeOf(ServiceSpec(service.previous), spec).text();
   } else {
