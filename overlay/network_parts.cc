@@ -182,11 +182,12 @@ base::Task<base::Status> NetworkParts::withOverlap(base::Status refusal, std::st
   const std::string other = network ? overlappingNetwork(list.body, *network) : "";
   const auto self = catalog::nodeCalled(parts_.nodes, parts_.nodes.self().text());
   if (other.empty() || !self) co_return refusal;
-  co_return base::Status{
-      refusal.code(),
-      std::format("{0}: network {1} overlaps the single-host network {2} of node {3}; remove that "
-                  "one with \"docker network rm {3}/{2}\", or use another subnet",
-                  refusal.why(), network->name, other, self->name)};
+  std::string why = std::format("{}: network {} overlaps the single-host network {} of node {}; ",
+                                refusal.why(), network->name, other, self->name);
+  // The engine's default network cannot be removed.
+  if (other != "bridge")
+    why += std::format("remove that one with \"docker network rm {}/{}\", or ", self->name, other);
+  co_return base::Status{refusal.code(), why + "use another subnet"};
 }
 
 // Of which we give addresses to containers.
