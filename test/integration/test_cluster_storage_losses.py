@@ -291,12 +291,20 @@ def test_a_frozen_container_never_runs_after_a_failover(site):
     script = "trap 'echo >/data/term' TERM; while true; do echo >/data/beat; sleep 0.1; done"
     app = site.app(FAILS_OVER, "--init=false", script=script)
     app.snapshot()
-    old, new, path = app.home, app.replica, app.path
+    old, new, path, began = app.home, app.replica, app.path, time.time()
     site.cut(old)
     eventually(lambda: state(new, app.container) == "running", "the failover")
     started = time.time()
     eventually(lambda: state(old, app.container) == "exited", "the old container ends")
     assert (path / "beat").stat().st_mtime < started and not (path / "term").exists()
+
+    def first(node, action):
+        found = events(node.direct, began, f"event={action}", f"container={app.container}")
+        return found[0]["timeNano"] if found else float("inf")
+
+    # The pause covers all processes, and lasts from before the failover until the kill.
+    assert first(old, "pause") < first(new, "start")
+    assert first(old, "kill") < first(old, "unpause")
 
 
 def test_a_former_home_is_promoted_before_any_sync(site):
