@@ -787,7 +787,7 @@ def test_a_stack_does_not_start_beside_the_compose_project_with_its_volume(clust
     assert run_in(one, "twin_db", "cat /data/table") == "row"
 
     if not toolchain.IS_CURRENT:
-        return  # Compose 2.26 itself refuses the stack's network
+        pytest.skip("Compose 2.26 refuses the stack's network, so the project cannot run beside the stopped stack")
     plugin.run(one, "stack", "stop", "twin")
     client.docker("compose", "-p", "twin", "up", "-d", cwd=tmp_path)
     assert "docker compose -p twin down" in plugin.error(one, "stack", "start", "twin")
