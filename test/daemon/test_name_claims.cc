@@ -136,3 +136,23 @@ Test(name_claims, a_name_is_kept_while_nobody_knows_what_came_of_its_create) {
   cr_expect_eq(refusal.code(), 409);
   cr_expect(holds(refusal.why(), "being created"), "%s", refusal.why().c_str());
 }
+
+Test(name_claims, a_name_stays_taken_after_a_restart_of_all_nodes) {
+  Hosts hosts(2);
+  hosts.two().engine.run("web");
+  hosts.knows(hosts.one(), "web");
+  hosts.one().kill();
+  hosts.two().kill();
+  // An inspection that never ends delays the container's record.
+  hosts.two().engine.first = [](const std::string& asked) {
+    const bool isInspection = asked.starts_with("GET /containers/") && asked.ends_with("/json") &&
+                              asked != "GET /containers/json";
+    return isInspection ? "HTTP/1.1 200 OK\r\nContent-Length: 9\r\n\r\n" : "";
+  };
+  hosts.one().start();
+  hosts.two().start();
+  hosts.sees(hosts.one(), "host-2", cluster::Status::alive);
+  hosts.sees(hosts.two(), "host-1", cluster::Status::alive);
+  NameClaims::Claim claim(hosts.one().droverd->orchestrator.names);
+  cr_expect_eq(take(hosts, claim, "web").code(), 409);
+}

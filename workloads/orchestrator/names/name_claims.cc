@@ -20,6 +20,8 @@ constexpr base::milliseconds nameWait(2'000);
 constexpr base::milliseconds nameRetry(30);
 // Who is asked towards the end of that still has this long to answer.
 constexpr base::milliseconds minAnswer(500);
+// For this long after its start, droverd expects that the other nodes have just started too.
+constexpr base::milliseconds startsTogether(30'000);
 
 std::string keyOf(const std::string& name) {
   return std::string(catalog::nameClaims) + name;
@@ -117,7 +119,16 @@ base::Task<base::Status> NameClaims::keep(std::string name, std::string holder) 
   co_return base::Status::failed("its name was given to another container");
 }
 
+// After a restart of all nodes, no record holds a name until its node has read its engine.
+base::Task<> NameClaims::awaitRecords() const {
+  const auto isReading = [](const cluster::Node& each) { return each.up && !each.complete; };
+  const base::Time until = std::min(loop_.now() + nameWait, started_ + startsTogether);
+  while (loop_.now() < until && std::ranges::any_of(nodes_.nodes(), isReading))
+    co_await base::sleepFor(loop_, nameRetry);
+}
+
 base::Task<base::Status> NameClaims::claim(std::string name, std::string holder) {
+  co_await awaitRecords();
   base::Time began = loop_.now();
   for (;;) {
     cluster::ClaimResult result = co_await service_.claim(keyOf(name), holder);
