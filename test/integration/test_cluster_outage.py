@@ -25,7 +25,8 @@ def ask(at):
         why = "" if b"here" in answer else "empty"
     except OSError as failed:
         why = str(failed) or type(failed).__name__
-    if why: print(at, why.replace("\\n", " "), flush=True)
+    # One write for each line, because threads fail at the same time.
+    if why: os.write(1, ("%s %s\\n" % (at, why.replace("\\n", " "))).encode())
 began = time.time()
 for number in range(10**6):
     at = began + number / 200
