@@ -64,6 +64,12 @@ void Objects::Impl::holdInMemory(const Slots& slots) {
   }
 }
 
+bool Objects::Impl::storeUnsaved() {
+  if (!acceptor_.take(unsaved_)) return false;
+  unsaved_.clear();
+  return true;
+}
+
 const Accepted* Objects::Impl::committed(const std::string& key) const {
   const auto unsaved = unsaved_.find(key);
   const Slot* slot = unsaved == unsaved_.end() ? acceptor_.find(key) : &unsaved->second;
@@ -87,8 +93,7 @@ void Objects::Impl::each(std::string_view prefix, const ObjectService::TakeObjec
 
 // Deletes `dropped`, merges `slots`, and notifies the listener.
 bool Objects::Impl::store(const Slots& slots, const std::set<std::string>& dropped) {
-  if (!acceptor_.take(unsaved_)) return false;
-  unsaved_.clear();
+  if (!storeUnsaved()) return false;
   std::map<std::string, Accepted> known;
   for (const auto& [key, slot] : slots) known[key];
   for (const std::string& key : dropped) known[key];

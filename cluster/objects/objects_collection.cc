@@ -122,6 +122,8 @@ bool Objects::Impl::advance(const Slots& slots) {
   std::optional<Collection> last = collectionIn(slots);
   uint64_t generation = slots.at(collectedKey).committed.index();
   if (!last || generation >= maxGeneration) return false;
+  // The collection also deletes what is only in memory.
+  if (!storeUnsaved()) return false;
   bool isSnapshot = generation > generation_ + 1;
   std::set<std::string> dropped;
   for (const auto& [key, slot] : acceptor_.slots()) {
@@ -224,6 +226,7 @@ void Objects::Impl::finishSnapshot(Time now, const Snapshot& snapshot) {
   const Slots& slots = snapshot.slots;
   const auto last = slots.find(collectedKey), theirs = slots.find(votersKey);
   if (last == slots.end() || last->second.committed.index() != snapshot.generation) return;
+  if (!storeUnsaved()) return;
   if (survey_.generation != snapshot.generation) survey_ = {snapshot.generation, votersIndex_};
   if (!surveyObjects(slots)) {
     advance(slots);

@@ -121,6 +121,8 @@ class Objects::Impl {
   bool store(const Slots& slots, const std::set<std::string>& dropped);
   bool hasRoomFor(const Slots& slots) const;
   void holdInMemory(const Slots& slots);
+  // Stores the versions that are held in memory. Returns false if the disk is still full.
+  bool storeUnsaved();
   size_t capacityLeft() const;
   // A tenth of the capacity is for revocations, so that no workload can block them.
   size_t reserve() const { return options_.maxObjects / 10; }
