@@ -178,10 +178,15 @@ base::Task<> Restores::conclude(std::vector<std::string> ids) {
 }
 
 base::Task<> Restores::resume(std::string id, Progress progress) {
-  const base::KeyedLock::Guard lock = co_await site_.locks.acquire(captureLock, id);
+  base::KeyedLock::Guard lock = co_await site_.locks.acquire(captureLock, id);
   const std::string error = co_await errorOf(resumeLocked(id, std::move(progress)));
   site_.reports.setError(id, "restore", error);
   if (!error.empty()) throw std::runtime_error(error);
+  // The other volumes of the restore are not written yet. A snapshot of the group can hold their
+  // locks while it waits for this one, so this must wait without it.
+  lock.release();
+  if (const Volume* volume = site_.volumes.find(id); volume && volume->restore)
+    co_await base::sleepFor(site_.context.loop, milliseconds(500));
 }
 
 base::Task<> Restores::resumeLocked(std::string id, Progress progress) {
@@ -192,8 +197,7 @@ base::Task<> Restores::resumeLocked(std::string id, Progress progress) {
   if (restore.phase != Restore::Phase::done) isCommitted = co_await decide(id, false);
   if (isCommitted && !restore.isWritten)
     co_await writeAgain(site_.volumes.get(id), std::move(progress));
-  if (isCommitted && unwritten(restore))
-    co_return co_await base::sleepFor(site_.context.loop, milliseconds(500));
+  if (isCommitted && unwritten(restore)) co_return;
   // The host may have lost its disk while the containers were stopped.
   if (!isCommitted) co_await errorOf(discardResult(checkHome(site_, id)));
   const std::vector<std::string> ids{id};
