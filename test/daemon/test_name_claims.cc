@@ -156,3 +156,22 @@ Test(name_claims, a_name_stays_taken_after_a_restart_of_all_nodes) {
   NameClaims::Claim claim(hosts.one().droverd->orchestrator.names);
   cr_expect_eq(take(hosts, claim, "web").code(), 409);
 }
+
+Test(name_claims, a_name_stays_taken_while_its_node_cannot_list_its_containers) {
+  Hosts hosts(2);
+  hosts.two().engine.run("web");
+  hosts.one().kill();
+  hosts.two().kill();
+  hosts.two().engine.first = [](const std::string& asked) {
+    const bool isList = asked.starts_with("GET /containers/json");
+    return isList ? answerOf("{}", "500 Internal Server Error") : std::string();
+  };
+  hosts.one().start();
+  hosts.two().start();
+  hosts.sees(hosts.one(), "host-2", cluster::Status::alive);
+  hosts.sees(hosts.two(), "host-1", cluster::Status::alive);
+  NameClaims::Claim used(hosts.one().droverd->orchestrator.names),
+      unused(hosts.one().droverd->orchestrator.names);
+  cr_expect_eq(take(hosts, used, "web").code(), 409);
+  cr_expect_eq(take(hosts, unused, "db").code(), 0);
+}

@@ -20,8 +20,6 @@ constexpr base::milliseconds nameWait(2'000);
 constexpr base::milliseconds nameRetry(30);
 // Who is asked towards the end of that still has this long to answer.
 constexpr base::milliseconds minAnswer(500);
-// For this long after its start, droverd expects that the other nodes have just started too.
-constexpr base::milliseconds startsTogether(30'000);
 
 std::string keyOf(const std::string& name) {
   return std::string(catalog::nameClaims) + name;
@@ -56,8 +54,10 @@ std::string inPath(const std::string& object) {
 
 base::Task<base::Status> NameClaims::Claim::take(std::string name, std::string holder) {
   if (name.empty()) co_return base::Status();
-  if (holder.empty()) holder = cluster::makeTokenSecret().reveal();
+  const bool isNew = holder.empty();
+  if (isNew) holder = cluster::makeTokenSecret().reveal();
   base::Status refusal = co_await owner_.claim(name, holder);
+  if (refusal.ok() && isNew) refusal = co_await owner_.checkUnrecorded(name, holder);
   if (refusal.ok()) {
     name_ = std::move(name);
     held_.granted(keyOf(name_), std::move(holder));
@@ -119,16 +119,21 @@ base::Task<base::Status> NameClaims::keep(std::string name, std::string holder) 
   co_return base::Status::failed("its name was given to another container");
 }
 
-// After a restart of all nodes, no record holds a name until its node has read its engine.
-base::Task<> NameClaims::awaitRecords() const {
+// After a restart of all nodes, no record holds a name until its node has read its engine. Releases
+// the claim if an engine has the name.
+base::Task<base::Status> NameClaims::checkUnrecorded(std::string name, std::string holder) {
   const auto isReading = [](const cluster::Node& each) { return each.up && !each.complete; };
-  const base::Time until = std::min(loop_.now() + nameWait, started_ + startsTogether);
-  while (loop_.now() < until && std::ranges::any_of(nodes_.nodes(), isReading))
-    co_await base::sleepFor(loop_, nameRetry);
+  if (std::ranges::none_of(nodes_.nodes(), isReading)) co_return base::Status();
+  Bearing bearing = co_await bearerOf(name, nameWait);
+  // A container whose inspection hangs has a record by now.
+  if (bearing.id.empty() && !index_.named(name).empty())
+    bearing = co_await bearerOf(name, minAnswer);
+  if (bearing.id.empty()) co_return base::Status();
+  service_.release(keyOf(name), holder);
+  co_return taken(name, bearing.id);
 }
 
 base::Task<base::Status> NameClaims::claim(std::string name, std::string holder) {
-  co_await awaitRecords();
   base::Time began = loop_.now();
   for (;;) {
     cluster::ClaimResult result = co_await service_.claim(keyOf(name), holder);

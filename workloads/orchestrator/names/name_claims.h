@@ -87,7 +87,7 @@ class NameClaims {
   };
 
   base::Task<base::Status> claim(std::string name, std::string holder);
-  base::Task<> awaitRecords() const;
+  base::Task<base::Status> checkUnrecorded(std::string name, std::string holder);
   base::Task<> watch(NameHolder bearer);
   bool isClaimed(const std::string& name, const std::string& holder) const;
   bool isRecorded(const NameHolder& bearer) const;
@@ -109,7 +109,6 @@ class NameClaims {
   catalog::ContainerIndex& index_;
   scheduler::Scheduler& scheduler_;
   base::Log& log_;
-  const base::Time started_ = loop_.now();
   std::map<std::string, std::string> claimed_;  // by name, the holder of a claim not yet given back
   base::Scope tasks_;
 };
