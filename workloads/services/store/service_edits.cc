@@ -46,12 +46,13 @@ bool isSameSpec(ServiceSpec one, ServiceSpec other) {
 }
 
 // The Docker CLI writes "docker.io/library/nginx" and "nginx" back as "nginx:latest".
-ServiceSpec withListedImage(ServiceSpec spec) {
-  const std::string image = docker::listedImageName(
+ServiceSpec withFamiliarImage(ServiceSpec spec) {
+  std::optional<docker::ImageReference> image = docker::parseImageReference(
       base::text(part(part(spec.json, "TaskTemplate"), "ContainerSpec"), "Image"));
-  if (!image.empty())
-    spec.json["TaskTemplate"]["ContainerSpec"]["Image"].SetString(image.c_str(),
-                                                                  spec.json.GetAllocator());
+  if (!image) return spec;
+  if (!image->namesOne()) image->tag = "latest";
+  spec.json["TaskTemplate"]["ContainerSpec"]["Image"].SetString(image->familiar().c_str(),
+                                                                spec.json.GetAllocator());
   return spec;
 }
 
@@ -72,8 +73,8 @@ bool scalesUnfinishedUpdate(const Service& service, const ServiceSpec& spec,
                            asked.replicas > 0 && runsEarlierVersion(service, directory);
   return (mayRollBack || staysPaused) && !service.previous.empty() &&
          asked.mode == service.asked.mode && asked.replicas != service.asked.replicas &&
-         isSameSpec(withListedImage(withModeOf(ServiceSpec(service.spec), spec)),
-                    withListedImage(spec));
+         isSameSpec(withFamiliarImage(withModeOf(ServiceSpec(service.spec), spec)),
+                    withFamiliarImage(spec));
 }
 
 std::vector<std::string> errorsOfNewSpec(const ServiceSpec& spec) {
