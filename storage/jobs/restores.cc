@@ -98,7 +98,8 @@ base::Task<bool> Restores::decide(std::string id, bool commits) {
   std::function<void(Volume&, Restore&)> follow = [](Volume&, Restore& restore) {
     restore.phase = Restore::Phase::writing;
   };
-  if (first != id) co_await edit(id, std::move(follow));
+  if (first != id && volume.restore->phase != Restore::Phase::writing)
+    co_await edit(id, std::move(follow));
   co_return true;
 }
 
