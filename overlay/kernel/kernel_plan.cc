@@ -133,10 +133,12 @@ ClientFacts clientFacts(Netlink& netlink, bool hasTunnel) {
 // Returns the routes that can conflict with a network. The bridges of networks are among their
 // devices, because the host can keep some from a previous cluster.
 std::vector<MeshFacts::Route> routesOf(Netlink& netlink) {
+  // A VPN overrides the default route with wide ones, such as 0.0.0.0/1 and 128.0.0.0/1.
+  constexpr int shortestPrefix = 8;
   const Subnet linkLocal = *Subnet::parse("fe80::/10");  // each container adds such a route
   std::vector<MeshFacts::Route> routes = netlink.routes();
   std::erase_if(routes, [&](const auto& each) {
-    return linkLocal.contains(each.to) ||
+    return each.to.prefix < shortestPrefix || linkLocal.contains(each.to) ||
            (each.interface.starts_with(devicePrefix) && !isBridgeName(each.interface));
   });
   std::ranges::stable_partition(routes, std::not_fn(isBridgeName), &MeshFacts::Route::interface);

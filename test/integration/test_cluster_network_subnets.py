@@ -94,3 +94,17 @@ def test_the_error_names_a_network_of_the_previous_cluster(nodes):
     one.docker("rm", "--force", "kept")
     one.docker("network", "rm", f"{two.name}/old")
     networked(one, two, "first")
+
+
+def test_the_default_routes_of_a_vpn_block_no_subnet(start_node, lab):
+    host = lab.hosts[0]
+    host.run("ip", "link", "add", "vpn0", "up", "type", "bridge")
+    try:
+        for half in ("0.0.0.0/1", "128.0.0.0/1"):
+            host.run("ip", "route", "add", half, "dev", "vpn0")
+        node = start_node(1)
+        node.init()
+        node.docker("network", "create", "app")
+        node.docker("network", "create", "--subnet", SUBNET, "fixed")
+    finally:
+        host.run("ip", "link", "delete", "vpn0")
