@@ -103,7 +103,10 @@ void DataPath::follow(catalog::RecordFeed& feed) {
            },
            [this](const cluster::NodeId&, const std::string&) { work_.wake(); }});
   parts_.directory.onChange([this](const Network& network, bool isGone) {
-    if (isGone && isActive_) deletedBridges_.insert(bridgeName(network));
+    if (isGone && isActive_) {
+      for (const Pool& each : network.pools)
+        deletedRoutes_.push_back({each.subnet, bridgeName(network)});
+    }
     if (bridged_.contains(tunnelName(network))) work_.wake();
     work_.wakeAfter(elsewhereTogether);
   });
@@ -130,7 +133,7 @@ void DataPath::exited() {
   measuredMtu_ = 0;
   done_ = {};
   fastPath_.clear();
-  deletedBridges_.clear();
+  deletedRoutes_.clear();
   probes_.ask({}, {}, 0);
 }
 

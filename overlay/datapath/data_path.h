@@ -161,7 +161,7 @@ class DataPath {
   std::string fastPath_;           // as Kernel::speedUp told
   std::set<Mac> tunneled_;         // the containers whose frames the fast path sends to other hosts
   std::set<std::string> bridged_;  // tunnels of networks that this host has a part of
-  std::set<std::string> deletedBridges_;  // of deleted networks, while they have a route
+  std::vector<MeshFacts::Route> deletedRoutes_;  // of deleted networks, while the host has them
   catalog::Controller work_, speedUp_;
   base::Scope watches_;
 };

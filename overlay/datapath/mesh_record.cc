@@ -44,11 +44,14 @@ void DataPath::tellFacts() {
 // Returns whether the routes have changed. The bridge of a deleted network can remain for a while,
 // and must not block its subnet.
 bool DataPath::updateRoutes(std::vector<MeshFacts::Route> routes) {
-  std::erase_if(deletedBridges_, [&](const std::string& bridge) {
-    return !std::ranges::contains(routes, bridge, &MeshFacts::Route::interface);
-  });
+  std::erase_if(deletedRoutes_,
+                [&](const auto& each) { return !std::ranges::contains(routes, each); });
   routes = foreignRoutes(std::move(routes), parts_.directory);
-  std::erase_if(routes, [&](const auto& each) { return deletedBridges_.contains(each.interface); });
+  std::erase_if(routes, [this](const MeshFacts::Route& route) {
+    return std::ranges::any_of(deletedRoutes_, [&](const MeshFacts::Route& deleted) {
+      return deleted.interface == route.interface && deleted.to.contains(route.to);
+    });
+  });
   return std::exchange(own_.routes, routes) != routes;
 }
 
