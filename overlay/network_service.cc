@@ -70,6 +70,7 @@ base::Task<NetworkService::Created> NetworkService::create(Network network) {
     created.refusal = {400, std::move(why)};
     co_return created;
   }
+  co_await awaitRemovedRoutes(network.pools);
   std::string key = cluster::leaseOf("network-name/" + network.name);
   std::string holder = std::string(parts_.nodes.self().text()) + "/" + drawnId();
   cluster::ClaimResult claim;
@@ -83,7 +84,6 @@ base::Task<NetworkService::Created> NetworkService::create(Network network) {
   if (isUsed(network.name) || claim.verdict == ClaimVerdict::held) {
     created.refusal = {409, nameInUse(network.name)};
   } else {
-    co_await awaitRemovedRoutes(network.pools);
     std::string subnetKey;
     created.refusal = co_await claimPools(network, holder, subnetKey);
     if (created.refusal.ok()) created = co_await createNamed(std::move(network));
