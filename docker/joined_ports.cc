@@ -50,7 +50,9 @@ std::string withGivenPorts(std::string json) {
       number = end + hostPort.size();
     } else if (before.ends_with(R"({"IP":")") && text.substr(end).starts_with(privatePort)) {
       const size_t next = endOfDigits(text, end + privatePort.size());
-      if (text.substr(next).starts_with(publicPort)) number = next + publicPort.size();
+      const size_t value = next + publicPort.size();
+      if (text.substr(next).starts_with(publicPort) && endOfDigits(text, value) > value)
+        number = value;
     }
     if (!port || number == 0) continue;
     const bool hasAddress =

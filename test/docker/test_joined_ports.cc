@@ -32,6 +32,7 @@ Test(joined_ports, the_address_that_excludes_ipv6_is_kept) {
 Test(joined_ports, other_text_stays_as_it_is) {
   for (const char* text :
        {R"(["A=127.66.0.80"])", R"({"IP":"127.66.0.80"})", "127.66.",
-        R"({"HostIp":"127.66.0.256","HostPort":""})", R"({"IP":"127.66.0.80","PrivatePort":)"})
+        R"({"HostIp":"127.66.0.256","HostPort":""})", R"({"IP":"127.66.0.80","PrivatePort":)",
+        R"({"IP":"127.66.0.80","PrivatePort":80,"PublicPort":""})"})
     cr_expect_eq(docker::withGivenPorts(text), text);
 }
