@@ -57,11 +57,10 @@ base::Task<base::Status> NameClaims::Claim::take(std::string name, std::string h
   const bool isNew = holder.empty();
   if (isNew) holder = cluster::makeTokenSecret().reveal();
   base::Status refusal = co_await owner_.claim(name, holder);
-  if (refusal.ok() && isNew) refusal = co_await owner_.checkUnrecorded(name, holder);
-  if (refusal.ok()) {
-    name_ = std::move(name);
-    held_.granted(keyOf(name_), std::move(holder));
-  }
+  if (!refusal.ok()) co_return refusal;
+  held_.granted(keyOf(name), std::move(holder));
+  if (isNew) refusal = co_await owner_.checkUnrecorded(name);
+  if (refusal.ok()) name_ = std::move(name);
   co_return refusal;
 }
 
@@ -119,18 +118,15 @@ base::Task<base::Status> NameClaims::keep(std::string name, std::string holder) 
   co_return base::Status::failed("its name was given to another container");
 }
 
-// After a restart of all nodes, no record holds a name until its node has read its engine. Releases
-// the claim if an engine has the name.
-base::Task<base::Status> NameClaims::checkUnrecorded(std::string name, std::string holder) {
+// After a restart of all nodes, no record holds a name until its node has read its engine.
+base::Task<base::Status> NameClaims::checkUnrecorded(std::string name) {
   const auto isReading = [](const cluster::Node& each) { return each.up && !each.complete; };
   if (std::ranges::none_of(nodes_.nodes(), isReading)) co_return base::Status();
   Bearing bearing = co_await bearerOf(name, nameWait);
   // A container whose inspection hangs has a record by now.
   if (bearing.id.empty() && !index_.named(name).empty())
     bearing = co_await bearerOf(name, minAnswer);
-  if (bearing.id.empty()) co_return base::Status();
-  service_.release(keyOf(name), holder);
-  co_return taken(name, bearing.id);
+  co_return bearing.id.empty() ? base::Status() : taken(name, bearing.id);
 }
 
 base::Task<base::Status> NameClaims::claim(std::string name, std::string holder) {

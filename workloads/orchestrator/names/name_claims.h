@@ -87,7 +87,7 @@ class NameClaims {
   };
 
   base::Task<base::Status> claim(std::string name, std::string holder);
-  base::Task<base::Status> checkUnrecorded(std::string name, std::string holder);
+  base::Task<base::Status> checkUnrecorded(std::string name);
   base::Task<> watch(NameHolder bearer);
   bool isClaimed(const std::string& name, const std::string& holder) const;
   bool isRecorded(const NameHolder& bearer) const;
