@@ -183,9 +183,9 @@ base::Task<> Restores::resume(std::string id, Progress progress) {
   const std::string error = co_await errorOf(resumeLocked(id, std::move(progress)));
   site_.reports.setError(id, "restore", error);
   if (!error.empty()) throw std::runtime_error(error);
-  // The other volumes of the restore are not written yet. A snapshot of the group can hold their
-  // locks while it waits for this one, so this must wait without it.
+  // A snapshot of the group can hold the other volumes' locks while it waits for this lock.
   lock.release();
+  // The restore remains until its other volumes are written.
   if (const Volume* volume = site_.volumes.find(id); volume && volume->restore)
     co_await base::sleepFor(site_.context.loop, milliseconds(500));
 }
