@@ -7,13 +7,13 @@
 #include "base/json.h"
 #include "base/rfc3339.h"
 #include "base/wall_clock.h"
-#include "docker/image_reference.h"
 #include "docker/registry_auth.h"
 #include "labels/decode.h"
 #include "workloads/services/spec/predefined_networks.h"
 #include "workloads/services/spec/rpc_error.h"
 #include "workloads/services/spec/service_labels.h"
 #include "workloads/services/spec/sidekicks.h"
+#include "workloads/services/spec/spec_comparison.h"
 #include "workloads/services/spec/spec_json.h"
 #include "workloads/services/spec/task_files.h"
 #include "workloads/services/spec/task_request.h"
@@ -32,27 +32,6 @@ void setMember(ServiceSpec& spec, const char* name, const rapidjson::Value& valu
 
 ServiceSpec withModeOf(ServiceSpec spec, const ServiceSpec& other) {
   setMember(spec, "Mode", other.json["Mode"]);
-  return spec;
-}
-
-// A client older than API 1.44 writes a spec back without `"NoNewPrivileges": false`.
-bool isSameSpec(ServiceSpec one, ServiceSpec other) {
-  for (rapidjson::Document* json : {&one.json, &other.json}) {
-    const rapidjson::Value& container = part(part(*json, "TaskTemplate"), "ContainerSpec");
-    if (base::child(part(container, "Privileges"), "NoNewPrivileges").IsFalse())
-      (*json)["TaskTemplate"]["ContainerSpec"]["Privileges"].RemoveMember("NoNewPrivileges");
-  }
-  return one.json == other.json;
-}
-
-// The Docker CLI writes "docker.io/library/nginx" and "nginx" back as "nginx:latest".
-ServiceSpec withFamiliarImage(ServiceSpec spec) {
-  std::optional<docker::ImageReference> image = docker::parseImageReference(
-      base::text(part(part(spec.json, "TaskTemplate"), "ContainerSpec"), "Image"));
-  if (!image) return spec;
-  if (!image->namesOne()) image->tag = "latest";
-  spec.json["TaskTemplate"]["ContainerSpec"]["Image"].SetString(image->familiar().c_str(),
-                                                                spec.json.GetAllocator());
   return spec;
 }
 
@@ -95,49 +74,6 @@ void refuseNewErrors(const ServiceSpec& spec, const Service* stored) {
     }
   }
   if (!errors.empty()) throw ApiError(400, errors.front());
-}
-
-// The Docker CLI sorts some of these lists in every update.
-void sortUnorderedLists(rapidjson::Value& container) {
-  for (const char* name : {"Mounts", "Ulimits", "Secrets", "Configs", "Env", "Hosts", "Groups"}) {
-    if (!container.HasMember(name) || !container[name].IsArray()) continue;
-    std::vector<std::pair<std::string, rapidjson::Value>> sorted;
-    for (rapidjson::Value& each : container[name].GetArray()) {
-      std::string text = textOf(each);
-      sorted.emplace_back(std::move(text), std::move(each));
-    }
-    std::ranges::sort(sorted, {},
-                      [](const auto& each) -> const std::string& { return each.first; });
-    for (rapidjson::SizeType i = 0; i < sorted.size(); i++)
-      container[name][i].Swap(sorted[i].second);
-  }
-}
-
-// Returns the revision without what an image watch, a webhook or a forced update changes. An admin
-// who causes one of those has not reviewed a member's template.
-std::string authoredRevision(const std::string& text) {
-  ServiceSpec spec(text);
-  if (part(spec.json, "TaskTemplate").HasMember("ContainerSpec")) {
-    rapidjson::Value& task = spec.json["TaskTemplate"];
-    task.RemoveMember("ForceUpdate");
-    if (rapidjson::Value& container = task["ContainerSpec"]; container.IsObject()) {
-      container.RemoveMember("Image");
-      sortUnorderedLists(container);
-    }
-  }
-  return revisionOf(spec);
-}
-
-std::string imageOf(std::string_view spec) {
-  return std::string(
-      base::text(part(part(base::parseJson(spec), "TaskTemplate"), "ContainerSpec"), "Image"));
-}
-
-// Scaling or restarting a service gives a member no say in what its tasks run, unless the spec has
-// placeholders, which the slot, the node or the labels fill in.
-bool changesTasks(const std::string& before, const std::string& after) {
-  return after.find("{{") != std::string::npos || imageOf(before) != imageOf(after) ||
-         authoredRevision(before) != authoredRevision(after);
 }
 
 }  // namespace
