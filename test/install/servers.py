@@ -58,7 +58,8 @@ class Servers:
         self.count, self.release, self.directory, self.options = count, release, directory, options
         toolchain.install()
         self.env = {"PATH": toolchain.CLIENT_PATH, "HOME": str(Path.home()), "LANG": "C.UTF-8",
-                    "DROVER_SERVERS": name, "DOCKER_CONFIG": str(directory / "docker")}
+                    "DROVER_SERVERS": name, "DOCKER_CONFIG": str(directory / "docker"),
+                    "MAMBA_EXE": shutil.which("micromamba") or ""}
 
     def __enter__(self):
         self.control("down")

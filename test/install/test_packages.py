@@ -9,7 +9,7 @@ from servers import ROOT, Servers, build_package_on
 
 @pytest.mark.parametrize("release", ["bookworm", "trixie"])
 def test_the_package_runs_a_container_under_systemd(release, tmp_path):
-    with Servers("packages", 2, tmp_path, release) as servers:
+    with Servers("packages", 2, tmp_path, release, "--compiler-cache") as servers:
         built = build_package_on(servers, 1)
         for suffix in ("", ".sha256"):
             shutil.copy(f"{built}{suffix}", servers.root(2) / f"root/drover.deb{suffix}")

@@ -28,7 +28,8 @@ def package_for(release, own_package):
     kept = toolchain.CACHE / f"vm/drover-{release}-{commit}.deb"
     if not kept.exists():
         kept.parent.mkdir(parents=True, exist_ok=True)
-        with tempfile.TemporaryDirectory() as directory, Servers("vmbuild", 1, Path(directory), release) as servers:
+        with (tempfile.TemporaryDirectory() as directory,
+              Servers("vmbuild", 1, Path(directory), release, "--compiler-cache") as servers):
             shutil.copy(build_package_on(servers, 1), kept)
     return kept
 
