@@ -7,6 +7,7 @@
 #include "storage/jobs/host_paths.h"
 #include "storage/jobs/users.h"
 #include "storage/model/loss.h"
+#include "storage/model/plan.h"
 
 namespace storage {
 namespace {
@@ -142,14 +143,20 @@ base::Task<> Restores::markWritten(std::string id) {
                      {{"snapshot", volume.restore.value_or(Restore()).snapshot}});
 }
 
-const Volume* Restores::unwritten(const Restore& restore) const {
-  for (const std::string& id : restore.volumes) {
-    const Volume* each = site_.volumes.find(id);
-    if (each && each->restore && each->restore->id == restore.id &&
-        each->restore->phase != Restore::Phase::done && !each->restore->isWritten)
-      return each;
+bool Restores::awaitsOthers(const Volume& volume) const {
+  bool awaits = false;
+  for (const std::string& id : volume.restore.value_or(Restore()).volumes) {
+    const Volume* other = site_.volumes.find(id);
+    const RestorePeer peer = other ? restorePeerOf(volume, *other) : RestorePeer::ready;
+    if (peer == RestorePeer::otherSnapshot)
+      throw std::runtime_error(
+          "an interrupted restore has left volume " + other->name +
+          " at another snapshot, so the containers stay stopped; run \"docker drover volume "
+          "restore " +
+          volume.name + "@SNAPSHOT\" again");
+    awaits = awaits || peer == RestorePeer::unwritten;
   }
-  return nullptr;
+  return awaits;
 }
 
 // A container starts only when none of its volumes is held. A volume that is still lost keeps them
@@ -198,7 +205,7 @@ base::Task<> Restores::resumeLocked(std::string id, Progress progress) {
   if (restore.phase != Restore::Phase::done) isCommitted = co_await decide(id, false);
   if (isCommitted && !restore.isWritten)
     co_await writeAgain(site_.volumes.get(id), std::move(progress));
-  if (isCommitted && unwritten(restore)) co_return;
+  if (isCommitted && awaitsOthers(site_.volumes.get(id))) co_return;
   // The host may have lost its disk while the containers were stopped.
   if (!isCommitted) co_await errorOf(discardResult(checkHome(site_, id)));
   const std::vector<std::string> ids{id};

@@ -36,13 +36,13 @@ class Restores {
   // whatever the home has.
   base::Task<> acceptHome(std::string id);
   base::Task<> write(std::string id, Staged staged, Progress progress);
-  // Returns a volume of the same restore that is not written yet, or nullptr.
-  const Volume* unwritten(const Restore& restore) const;
   // Starts the containers again, and ends the restore.
   base::Task<> conclude(std::vector<std::string> ids);
 
  private:
   base::Task<> resumeLocked(std::string id, Progress progress);
+  // Whether another volume of its group is not written yet. Throws if one gets another snapshot.
+  bool awaitsOthers(const Volume& volume) const;
   base::Task<> writeAgain(Volume volume, Progress progress);
   base::Task<> restoreDirectly(Volume volume, RestoreSource source, Progress progress);
   base::Task<> edit(std::string id, std::function<void(Volume&, Restore&)> change);

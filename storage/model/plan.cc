@@ -179,6 +179,20 @@ bool confirmHome(Volume& volume, const std::string& node) {
   return true;
 }
 
+RestorePeer restorePeerOf(const Volume& volume, const Volume& other) {
+  if (!volume.restore || !other.restore || other.restore->phase == Restore::Phase::done)
+    return RestorePeer::ready;
+  const Restore& theirs = *other.restore;
+  if (theirs.id != volume.restore->id) {
+    // The user has restored the other volume by itself, or that restore can still be aborted.
+    if (!std::ranges::contains(theirs.volumes, volume.id) ||
+        theirs.phase != Restore::Phase::writing)
+      return RestorePeer::ready;
+    if (theirs.snapshot != volume.restore->snapshot) return RestorePeer::otherSnapshot;
+  }
+  return theirs.isWritten ? RestorePeer::ready : RestorePeer::unwritten;
+}
+
 bool markDivergedSaved(Volume& volume, const std::string& node) {
   if (!volume.hasRole(node, Role::diverged)) return false;
   volume.holders[node] = {Role::former};

@@ -1,6 +1,6 @@
 #pragma once
 
-// The decisions about a volume's home and replicas. Pure.
+// The decisions about a volume's home, replicas and restores. Pure.
 
 #include <chrono>
 #include <span>
@@ -73,6 +73,13 @@ bool revokeHandover(Volume& volume, const Handover& handover);
 bool wasRevoked(const Handover& handover);
 // Proves to `node`, if the edit succeeds, that no failover has been committed.
 bool confirmHome(Volume& volume, const std::string& node);
+
+// ---- the restore of a group
+
+// What `other`, which the restore of `volume` lists, means for the end of that restore. A restore
+// that replaces an unfinished one can fail before all homes have stored it, so the two can differ.
+enum class RestorePeer : uint8_t { ready, unwritten, otherSnapshot };
+RestorePeer restorePeerOf(const Volume& volume, const Volume& other);
 
 // ---- the end of a copy
 

@@ -126,3 +126,36 @@ Test(storage_plan, only_linked_copies_have_to_be_from_one_sync) {
   cr_expect(areTorn(std::array{data, log}));
   cr_expect(!areTorn(std::array{data, state}) && !areTorn(std::array{log, state}));
 }
+
+Test(storage_plan, a_group_does_not_start_from_two_snapshots) {
+  const auto restoring = [](const char* id, const char* restoreId, const char* snapshot) {
+    Volume volume;
+    volume.id = id;
+    volume.restore = Restore{.phase = Restore::Phase::writing,
+                             .source = id,
+                             .snapshot = snapshot,
+                             .id = restoreId,
+                             .volumes = {"db", "wal"}};
+    return volume;
+  };
+  const auto written = [](Volume volume) {
+    if (volume.restore) volume.restore->isWritten = true;
+    return volume;
+  };
+  const Volume db = restoring("db", "second", "monday");
+  for (const char* restoreId : {"first", "second"}) {
+    const Volume wal = restoring("wal", restoreId, "monday");
+    cr_expect(restorePeerOf(db, wal) == RestorePeer::unwritten);
+    cr_expect(restorePeerOf(db, written(wal)) == RestorePeer::ready);
+  }
+
+  Volume wal = restoring("wal", "first", "sunday");
+  cr_expect(restorePeerOf(db, wal) == RestorePeer::otherSnapshot);
+  cr_expect(restorePeerOf(written(wal), written(db)) == RestorePeer::otherSnapshot);
+
+  // As after a restore with --only.
+  if (wal.restore) wal.restore->volumes = {"wal"};
+  cr_expect(restorePeerOf(db, wal) == RestorePeer::ready);
+  wal.restore.reset();
+  cr_expect(restorePeerOf(db, wal) == RestorePeer::ready);
+}

@@ -30,13 +30,22 @@ namespace {
 // Real seconds after which a seed counts as hung.
 constexpr unsigned hungAfter = 600;
 
+struct Options {
+  bool isVerbose = false, hasTwoRestores = false;
+};
+
 // Writes the counts to `output`, one on each line.
-bool runSeed(uint64_t seed, bool isVerbose, int output) {
+bool runSeed(uint64_t seed, Options options, int output) {
   faults::drawFrom(seed);
-  World world(seed, isVerbose);
+  World world(seed, options.isVerbose);
   bool passes = true;
   try {
-    Scenario(world).run();
+    Scenario scenario(world);
+    if (options.hasTwoRestores) {
+      scenario.runTwoRestores();
+    } else {
+      scenario.run();
+    }
   } catch (const std::exception& fault) {
     std::printf("seed %s failed after %.3f s: %s\n", std::to_string(seed).c_str(),
                 static_cast<double>(faults::passed().count()) / 1000, fault.what());
@@ -49,19 +58,21 @@ bool runSeed(uint64_t seed, bool isVerbose, int output) {
 }
 
 // Each seed has its own process, so that it does not depend on the seeds before it.
-bool runSeedInChild(uint64_t seed, bool isVerbose, Counts& counts) {
+bool runSeedInChild(uint64_t seed, Options options, Counts& counts) {
   const std::unique_ptr<FILE, int (*)(FILE*)> output(std::tmpfile(), std::fclose);
   std::fflush(stdout);
   const pid_t child = ::fork();
   if (child == 0) {
     ::prctl(PR_SET_PDEATHSIG, SIGKILL);
     ::alarm(hungAfter);
-    std::exit(runSeed(seed, isVerbose, ::fileno(output.get())) ? 0 : 1);
+    std::exit(runSeed(seed, options, ::fileno(output.get())) ? 0 : 1);
   }
 
   int status = 1;
   ::waitpid(child, &status, 0);
-  if (status != 0) std::printf("replay: drover-storage-faults %llu --verbose\n", 0ULL + seed);
+  if (status != 0)
+    std::printf("replay: drover-storage-faults %llu --verbose%s\n", 0ULL + seed,
+                options.hasTwoRestores ? " --two-restores" : "");
   std::fseek(output.get(), 0, SEEK_SET);
   std::array<char, 64> name{};
   for (unsigned long long count = 0;
@@ -86,7 +97,8 @@ bool hasAllEvents(Counts& counts) {
 int main(int count, char** arguments) {
   using namespace storage_faults;
   std::vector<std::string> words(arguments + 1, arguments + count);
-  const bool isVerbose = std::erase(words, "--verbose") > 0;
+  const Options options{.isVerbose = std::erase(words, "--verbose") > 0,
+                        .hasTwoRestores = std::erase(words, "--two-restores") > 0};
   const bool requiresAll = std::erase(words, "--require-all") > 0;
   unsigned long long first = 0, last = 0;
   const int numbers =
@@ -94,10 +106,12 @@ int main(int count, char** arguments) {
       words.size() == 1 ? std::sscanf(words[0].c_str(), "%llu..%llu", &first, &last) : 0;
   if (numbers == 1) last = first;
   if (numbers < 1 || first > last) {
-    std::fprintf(stderr,
-                 "usage: drover-storage-faults SEED[..SEED] [--verbose] [--require-all]\n"
-                 "With --require-all, the seeds must include a move, a failover, a rollback and a "
-                 "lost disk.\n");
+    std::fprintf(
+        stderr,
+        "usage: drover-storage-faults SEED[..SEED] [--verbose] [--require-all] [--two-restores]\n"
+        "With --require-all, the seeds must include a move, a failover, a rollback and a "
+        "lost disk.\nWith --two-restores, a restore of a group fails to replace an unfinished "
+        "one.\n");
     return 2;
   }
 
@@ -106,7 +120,7 @@ int main(int count, char** arguments) {
   Counts counts;
   unsigned long long failed = 0;
   for (uint64_t seed = first; seed <= last; seed++)
-    failed += !runSeedInChild(seed, isVerbose, counts);
+    failed += !runSeedInChild(seed, options, counts);
 
   for (const auto& [name, number] : counts) std::printf("%9llu %s\n", 0ULL + number, name.c_str());
   std::printf("%llu seeds, %llu failed\n", last - first + 1, failed);

@@ -40,6 +40,36 @@ void Scenario::run() {
   hosts_.run(seconds(1));
 }
 
+void Scenario::runTwoRestores() {
+  if (applications_.size() == 1) applications_.push_back({"web", {"uploads"}});
+  deploy();
+  startJob("db", "snapshots", "{}");
+  hosts_.run(seconds(10));
+  const std::vector<std::string> ids = checkSnapshots(applications_.front());
+
+  const std::string home = world_.ledger.hostOf("uploads");
+  const auto writesUploads = [&home](const std::string& what) {
+    return what.contains("receive: write") && what.ends_with(volumePath(home, "uploads"));
+  };
+  world_.isBroken = [&](const auto&, const auto& what) { return writesUploads(what); };
+  requireFailedRestore(ids.at(0));
+  // After its check of the disk, a home lists its containers and then stores the restore.
+  bool hasCheckedDisk = false;
+  world_.isBroken = [&](const std::string& host, const std::string& what) {
+    if (host != home) return false;
+    hasCheckedDisk = hasCheckedDisk || what.contains("room: @exit");
+    return writesUploads(what) || (hasCheckedDisk && what == "GET /containers/json");
+  };
+  requireFailedRestore(ids.at(1));
+  world_.isBroken = nullptr;
+
+  hosts_.run(recoversWithin);
+  for (const auto& [name, state] : volumeStates()) {
+    if (state != "restoring") throw std::runtime_error("a group starts from two snapshots");
+  }
+  recover();
+}
+
 base::Task<> Scenario::tick() {
   for (;;) {
     co_await base::sleepFor(world_.loop, seconds(1));
@@ -198,6 +228,14 @@ void Scenario::rollBack(const Application& application, const std::string& volum
   startJob(volume, "restore", R"({"Snapshot":")" + id + R"("})");
 }
 
+void Scenario::requireFailedRestore(const std::string& snapshot) {
+  world_.ledger.allowRollback(snapshot);
+  const std::string job = startJob("db", "restore", R"({"Snapshot":")" + snapshot + R"("})");
+  for (int waited = 0; waited < 60 && stateOfJob(job) == "running"; waited++)
+    hosts_.run(seconds(1));
+  if (stateOfJob(job) != "failed") throw std::runtime_error("a broken restore does not fail");
+}
+
 // Tries one of the three remedies that drover names for a lost volume.
 void Scenario::resolveLoss(const Application& application) {
   std::map<std::string, std::string> states = volumeStates();
@@ -216,6 +254,13 @@ void Scenario::resolveLoss(const Application& application) {
   }
 }
 
+// Follows the error of a group whose restores have left it at two snapshots.
+void Scenario::repeatMixedRestore() {
+  if (!call("GET", "/drover/volumes").body.contains("at another snapshot")) return;
+  world_.counts["groups at two snapshots"]++;
+  rollBack(applications_.front(), applications_.front().volumes.front());
+}
+
 // ---- The calm phase
 
 void Scenario::recover() {
@@ -229,6 +274,7 @@ void Scenario::recover() {
     healthy = why.empty() ? healthy + 1 : 0;
     if (why.empty()) continue;
     if (faults::passed() > limit) throw std::runtime_error("after the calm phase, " + why);
+    repeatMixedRestore();
     for (const Application& each : applications_) {
       resolveLoss(each);
       recreateIfGone(each);

@@ -17,6 +17,9 @@ class Scenario {
 
   // Throws if an invariant is violated.
   void run();
+  // Runs a fixed sequence instead: a restore of a group replaces an unfinished one, and fails on
+  // one of the two homes before that home has stored it.
+  void runTwoRestores();
 
  private:
   struct Application {
@@ -33,7 +36,9 @@ class Scenario {
   void armFault(uint64_t withinPoints);
   void beginOutage(Host& host);
   void rollBack(const Application& application, const std::string& volume);
+  void requireFailedRestore(const std::string& snapshot);
   void resolveLoss(const Application& application);
+  void repeatMixedRestore();
 
   void recover();
   std::string whyUnhealthy();

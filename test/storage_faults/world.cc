@@ -10,7 +10,7 @@ base::Task<Fault> World::step(std::string host, std::string what) {
   counts["points"]++;
   ledger.checkCopies();
 
-  Fault fault = Fault::none;
+  Fault fault = isBroken && isBroken(host, what) ? Fault::error : Fault::none;
   if (!armed_.empty() && armed_.begin()->first <= ++points_) {
     const Strike strike = std::move(armed_.extract(armed_.begin()).mapped());
     trace("FAULT at " + host + ": " + what);

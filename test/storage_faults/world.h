@@ -35,6 +35,8 @@ class World {
   using Strike = std::function<Fault(const std::string& host)>;
   void arm(uint64_t skippedPoints, Strike strike);
   void disarm() { armed_.clear(); }
+  // Each point for which this is set and returns true fails.
+  std::function<bool(const std::string& host, const std::string& what)> isBroken;
 
   // Prints a line of the trace.
   void trace(const std::string& text) const;
