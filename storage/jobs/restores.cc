@@ -186,12 +186,14 @@ base::Task<> Restores::conclude(std::vector<std::string> ids) {
 }
 
 base::Task<> Restores::resume(std::string id, Progress progress) {
+  base::KeyedLock::Guard staging = co_await site_.locks.acquire(stagingLock, id);
   base::KeyedLock::Guard lock = co_await site_.locks.acquire(captureLock, id);
   const std::string error = co_await errorOf(resumeLocked(id, std::move(progress)));
   site_.reports.setError(id, "restore", error);
   if (!error.empty()) throw std::runtime_error(error);
   // A snapshot of the group can hold the other volumes' locks while it waits for this lock.
   lock.release();
+  staging.release();
   // The restore remains until its other volumes are written.
   if (const Volume* volume = site_.volumes.find(id); volume && volume->restore)
     co_await base::sleepFor(site_.context.loop, milliseconds(500));

@@ -25,6 +25,7 @@ class Restores {
     std::string directory;
     std::string exclusions;  // of the snapshot, whose restore must not delete what it has left out
   };
+  // The caller holds the volume's stagingLock until it has discarded the files.
   base::Task<Staged> stage(std::string id, RestoreSource source, Progress progress);
   base::Task<> discard(Staged staged);
   // Throws unless the volume's disk can take the changes. `size` is that of the snapshot.

@@ -80,6 +80,7 @@ base::Task<> Rollbacks::rehearsePart(Party& party, std::string request) {
   Part part = partOf(job, party, request);
   base::KeyedLock::Guard repositories;
   co_await party.inTurn(site_.locks.acquireInto(repositories, snapshotLock, part.ids));
+  const base::KeyedLock::Guard staging = co_await site_.locks.acquire(stagingLock, part.ids);
   const std::string error = co_await errorOf(checkData(part));
   for (const Restores::Staged& each : part.staged) co_await errorOf(restores_.discard(each));
   if (!error.empty()) throw std::runtime_error(error);
@@ -132,6 +133,7 @@ base::Task<> Rollbacks::runPart(Job& job, Party& party, std::string request) {
   Part part = partOf(job, party, request);
   base::KeyedLock::Guard repositories, files;
   co_await party.inTurn(site_.locks.acquireInto(repositories, snapshotLock, part.ids));
+  const base::KeyedLock::Guard staging = co_await site_.locks.acquire(stagingLock, part.ids);
   std::string error = co_await errorOf(checkUsers(part));
   if (error.empty()) error = co_await errorOf(checkData(part));
   if (error.empty())

@@ -26,6 +26,7 @@ namespace storage {
 // The kinds of locks, by volume ID, in the order in which they are taken.
 inline constexpr const char* backupLock = "backup";
 inline constexpr const char* snapshotLock = "snapshot";
+inline constexpr const char* stagingLock = "staging";  // of the directory that restores fill
 inline constexpr const char* captureLock = "capture";
 // By the name of a dump. A snapshot that stops its container takes it before captureLock.
 inline constexpr const char* dumpLock = "dump";
