@@ -184,11 +184,11 @@ RestorePeer restorePeerOf(const Volume& volume, const Volume& other) {
     return RestorePeer::ready;
   const Restore& theirs = *other.restore;
   if (theirs.id != volume.restore->id) {
-    // The user has restored the other volume by itself, or that restore can still be aborted.
-    if (!std::ranges::contains(theirs.volumes, volume.id) ||
-        theirs.phase != Restore::Phase::writing)
-      return RestorePeer::ready;
-    if (theirs.snapshot != volume.restore->snapshot) return RestorePeer::otherSnapshot;
+    if (theirs.phase != Restore::Phase::writing) return RestorePeer::ready;
+    // A restore with --only does not list this volume, so the user has chosen the difference.
+    if (theirs.snapshot != volume.restore->snapshot &&
+        std::ranges::contains(theirs.volumes, volume.id))
+      return RestorePeer::otherSnapshot;
   }
   return theirs.isWritten ? RestorePeer::ready : RestorePeer::unwritten;
 }

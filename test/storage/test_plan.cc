@@ -155,7 +155,8 @@ Test(storage_plan, a_group_does_not_start_from_two_snapshots) {
 
   // As after a restore with --only.
   if (wal.restore) wal.restore->volumes = {"wal"};
-  cr_expect(restorePeerOf(db, wal) == RestorePeer::ready);
+  cr_expect(restorePeerOf(db, wal) == RestorePeer::unwritten);
+  cr_expect(restorePeerOf(db, written(wal)) == RestorePeer::ready);
   wal.restore.reset();
   cr_expect(restorePeerOf(db, wal) == RestorePeer::ready);
 }
