@@ -34,6 +34,14 @@ base::Task<> requireBytes(Worker home, uint64_t bytes) {
                                              "bytes=" + std::to_string(bytes + restoreMargin)));
 }
 
+std::string mixedRestoreMessage(const Volume& volume, const Volume& other) {
+  return "an interrupted restore has left this volume at snapshot " +
+         volume.restore.value_or(Restore()).snapshot + ", and volume " + other.name +
+         " at another snapshot, " + other.restore.value_or(Restore()).snapshot +
+         "; the containers stay stopped until you run \"docker drover volume restore " +
+         volume.name + "@SNAPSHOT\" again, or restore each volume with --only";
+}
+
 }  // namespace
 
 base::Task<Restores::Staged> Restores::stage(std::string id, RestoreSource source,
@@ -143,20 +151,21 @@ base::Task<> Restores::markWritten(std::string id) {
                      {{"snapshot", volume.restore.value_or(Restore()).snapshot}});
 }
 
-bool Restores::awaitsOthers(const Volume& volume) const {
+base::Task<bool> Restores::awaitsOthers(Volume volume) {
+  const Restore restore = volume.restore.value_or(Restore());
   bool awaits = false;
-  for (const std::string& id : volume.restore.value_or(Restore()).volumes) {
+  for (const std::string& id : restore.volumes) {
     const Volume* other = site_.volumes.find(id);
     const RestorePeer peer = other ? restorePeerOf(volume, *other) : RestorePeer::ready;
-    if (peer == RestorePeer::otherSnapshot)
-      throw std::runtime_error(
-          "an interrupted restore has left volume " + other->name +
-          " at another snapshot, so the containers stay stopped; run \"docker drover volume "
-          "restore " +
-          volume.name + "@SNAPSHOT\" again");
     awaits = awaits || peer == RestorePeer::unwritten;
+    if (peer != RestorePeer::otherSnapshot) continue;
+    const std::string error = mixedRestoreMessage(volume, *other);
+    const std::vector<Volume> alone{volume};
+    // An engine that has restarted may have started them.
+    co_await stopUsers(site_, alone, restore.containers);
+    throw std::runtime_error(error);
   }
-  return awaits;
+  co_return awaits;
 }
 
 // A container starts only when none of its volumes is held. A volume that is still lost keeps them
@@ -207,7 +216,10 @@ base::Task<> Restores::resumeLocked(std::string id, Progress progress) {
   if (restore.phase != Restore::Phase::done) isCommitted = co_await decide(id, false);
   if (isCommitted && !restore.isWritten)
     co_await writeAgain(site_.volumes.get(id), std::move(progress));
-  if (isCommitted && awaitsOthers(site_.volumes.get(id))) co_return;
+  if (isCommitted) {
+    const bool awaits = co_await awaitsOthers(site_.volumes.get(id));
+    if (awaits) co_return;
+  }
   // The host may have lost its disk while the containers were stopped.
   if (!isCommitted) co_await errorOf(discardResult(checkHome(site_, id)));
   const std::vector<std::string> ids{id};

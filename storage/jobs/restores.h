@@ -43,7 +43,7 @@ class Restores {
  private:
   base::Task<> resumeLocked(std::string id, Progress progress);
   // Whether another volume of its group is not written yet. Throws if one gets another snapshot.
-  bool awaitsOthers(const Volume& volume) const;
+  base::Task<bool> awaitsOthers(Volume volume);
   base::Task<> writeAgain(Volume volume, Progress progress);
   base::Task<> restoreDirectly(Volume volume, RestoreSource source, Progress progress);
   base::Task<> edit(std::string id, std::function<void(Volume&, Restore&)> change);
