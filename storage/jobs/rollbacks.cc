@@ -33,6 +33,28 @@ bool replacesUnfinished(const std::vector<Volume>& volumes) {
   return unfinished != volumes.end();
 }
 
+// Returns a clause that says what becomes of the volumes now that the restore `id` has failed.
+std::string afterFailure(const Site& site, const std::vector<Volume>& volumes,
+                         const std::string& id) {
+  std::string clause;
+  for (const Volume& each : volumes) {
+    const Volume* now = site.volumes.find(each.id);
+    if (!now || !isHalfWritten(*now)) continue;
+    if (now->restore->id != id) return "; an earlier restore is unfinished, so try again";
+    clause = "; the containers stay stopped, and the restore is repeated";
+  }
+  return clause;
+}
+
+// One home can finish the earlier restore while the others already wait with their locks.
+void requireUnfinished(const Site& site, const std::vector<std::string>& ids) {
+  for (const std::string& id : ids) {
+    const Volume& volume = site.volumes.get(id);
+    if (!isHalfWritten(volume))
+      throw base::ApiError(409, "volume " + volume.name + " has changed meanwhile");
+  }
+}
+
 }  // namespace
 
 Rollbacks::Rollbacks(Site& site, Snapshots& snapshots, Restores& restores)
@@ -95,11 +117,7 @@ base::Task<> Rollbacks::rollBack(std::vector<RestoreSource> sources, Job& job) {
   Meetings::Part own = std::bind_front(&Rollbacks::runPart, this, std::ref(job));
   const std::string error =
       co_await errorOf(site_.meetings.convene("roll-back", std::move(requests), std::move(own)));
-  const Volume* first = site_.volumes.find(volumes.front().id);
-  const bool isRepeated = first && isHalfWritten(*first) && first->restore->id == id;
-  if (!error.empty())
-    throw std::runtime_error(
-        error + (isRepeated ? "; the containers stay stopped, and the restore is repeated" : ""));
+  if (!error.empty()) throw std::runtime_error(error + afterFailure(site_, volumes, id));
   job.result = "Restored snapshot " + sources.front().snapshot.id +
                (volumes.size() == 1 ? " into volume " : " into volumes ") + namesOf(volumes) + "." +
                job.result;
@@ -255,7 +273,10 @@ base::Task<> Rollbacks::saveCurrent(Part& part) {
 
 base::Task<> Rollbacks::replace(Part& part) {
   auto commit = [&part] { part.job.isCommitted = [] { return true; }; };
-  if (part.restore.phase == Restore::Phase::writing) commit();
+  if (part.restore.phase == Restore::Phase::writing) {
+    requireUnfinished(site_, part.restore.volumes);
+    commit();
+  }
   co_await stopContainers(part);
   co_await part.party.meet();
   co_await saveCurrent(part);

@@ -163,6 +163,14 @@ void Ledger::checkCopies() {
   }
 }
 
+bool Ledger::continuesFrom(const std::string& volume, const std::string& snapshotId) const {
+  const Files last{volume, volumes_.at(volume).last};
+  return std::ranges::any_of(snapshots_, [&](const auto& each) {
+    return each.first == snapshotId && each.second.volume == volume &&
+           holds(last, volume, each.second.write);
+  });
+}
+
 std::string Ledger::unsavedData() const {
   for (const auto& entry : volumes_) {
     for (const uint64_t write : entry.second.replaced) {

@@ -54,6 +54,8 @@ class Ledger {
                      bool mayBePartial);
   // Whether the snapshot may have the files of a volume whose loss the operator has accepted.
   bool isAfterAccept(const std::string& id) const { return accepted_.contains(id); }
+  // Whether the volume's last write continues from the snapshot's.
+  bool continuesFrom(const std::string& volume, const std::string& snapshotId) const;
   // Returns a description of replaced data that is in no snapshot yet, or an empty string.
   std::string unsavedData() const;
 

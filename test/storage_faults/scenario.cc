@@ -47,27 +47,15 @@ void Scenario::runTwoRestores() {
   hosts_.run(seconds(10));
   const std::vector<std::string> ids = checkSnapshots(applications_.front());
 
-  const std::string home = world_.ledger.hostOf("uploads");
-  const auto writesUploads = [&home](const std::string& what) {
-    return what.contains("receive: write") && what.ends_with(volumePath(home, "uploads"));
-  };
-  world_.isBroken = [&](const auto&, const auto& what) { return writesUploads(what); };
-  requireFailedRestore(ids.at(0));
-  // After its check of the disk, a home lists its containers and then stores the restore.
-  bool hasCheckedDisk = false;
-  world_.isBroken = [&](const std::string& host, const std::string& what) {
-    if (host != home) return false;
-    hasCheckedDisk = hasCheckedDisk || what.contains("room: @exit");
-    return writesUploads(what) || (hasCheckedDisk && what == "GET /containers/json");
-  };
-  requireFailedRestore(ids.at(1));
-  world_.isBroken = nullptr;
-
-  hosts_.run(recoversWithin);
-  for (const auto& [name, state] : volumeStates()) {
-    if (state != "restoring") throw std::runtime_error("a group starts from two snapshots");
+  for (const auto replace : {&Scenario::replaceDuringRetry, &Scenario::replaceOnOneHome}) {
+    leaveRestoreUnfinished(ids.at(0));
+    (this->*replace)(ids.at(1));
+    recover();
+    for (const std::string& id : ids) {
+      if (world_.ledger.continuesFrom("db", id) != world_.ledger.continuesFrom("uploads", id))
+        throw std::runtime_error("a group has started from two snapshots");
+    }
   }
-  recover();
 }
 
 base::Task<> Scenario::tick() {
@@ -228,14 +216,6 @@ void Scenario::rollBack(const Application& application, const std::string& volum
   startJob(volume, "restore", R"({"Snapshot":")" + id + R"("})");
 }
 
-void Scenario::requireFailedRestore(const std::string& snapshot) {
-  world_.ledger.allowRollback(snapshot);
-  const std::string job = startJob("db", "restore", R"({"Snapshot":")" + snapshot + R"("})");
-  for (int waited = 0; waited < 60 && stateOfJob(job) == "running"; waited++)
-    hosts_.run(seconds(1));
-  if (stateOfJob(job) != "failed") throw std::runtime_error("a broken restore does not fail");
-}
-
 // Tries one of the three remedies that drover names for a lost volume.
 void Scenario::resolveLoss(const Application& application) {
   std::map<std::string, std::string> states = volumeStates();
@@ -259,6 +239,57 @@ void Scenario::repeatMixedRestore() {
   if (!call("GET", "/drover/volumes").body.contains("at another snapshot")) return;
   world_.counts["groups at two snapshots"]++;
   rollBack(applications_.front(), applications_.front().volumes.front());
+}
+
+// ---- Two restores
+
+std::string Scenario::restoreGroup(const std::string& snapshot) {
+  world_.ledger.allowRollback(snapshot);
+  const std::string job = startJob("db", "restore", R"({"Snapshot":")" + snapshot + R"("})");
+  for (int waited = 0; waited < 60 && stateOfJob(job) == "running"; waited++)
+    hosts_.run(seconds(1));
+  return stateOfJob(job);
+}
+
+bool Scenario::writesUploads(const std::string& what) {
+  return what.contains("receive: write") &&
+         what.ends_with(volumePath(world_.ledger.hostOf("uploads"), "uploads"));
+}
+
+void Scenario::leaveRestoreUnfinished(const std::string& snapshot) {
+  world_.isBroken = [this](const auto&, const auto& what) { return writesUploads(what); };
+  if (restoreGroup(snapshot) != "failed")
+    throw std::runtime_error("a broken restore does not fail");
+}
+
+// The new restore is requested just before a retry of the unfinished one succeeds.
+void Scenario::replaceDuringRetry(const std::string& snapshot) {
+  const std::string home = world_.ledger.hostOf("uploads");
+  bool isRetried = false;
+  world_.isBroken = [&](const std::string& host, const std::string& what) {
+    isRetried = isRetried || (host == home && what.contains("restic snapshots"));
+    return !isRetried && writesUploads(what);
+  };
+  hosts_.runUntil([&] { return isRetried; }, recoversWithin);
+  world_.isBroken = nullptr;
+  world_.counts["replacements during a retry " + restoreGroup(snapshot)]++;
+}
+
+// After its check of the disk, a home lists its containers and then stores the restore.
+void Scenario::replaceOnOneHome(const std::string& snapshot) {
+  const std::string home = world_.ledger.hostOf("uploads");
+  bool hasCheckedDisk = false;
+  world_.isBroken = [&](const std::string& host, const std::string& what) {
+    if (host != home) return false;
+    hasCheckedDisk = hasCheckedDisk || what.contains("room: @exit");
+    return writesUploads(what) || (hasCheckedDisk && what == "GET /containers/json");
+  };
+  restoreGroup(snapshot);
+  world_.isBroken = nullptr;
+  hosts_.run(recoversWithin);
+  for (const auto& [name, state] : volumeStates()) {
+    if (state != "restoring") throw std::runtime_error("a group starts from two snapshots");
+  }
 }
 
 // ---- The calm phase

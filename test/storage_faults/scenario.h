@@ -17,8 +17,7 @@ class Scenario {
 
   // Throws if an invariant is violated.
   void run();
-  // Runs a fixed sequence instead: a restore of a group replaces an unfinished one, and fails on
-  // one of the two homes before that home has stored it.
+  // Runs a fixed sequence instead, in which restores of a group replace unfinished ones.
   void runTwoRestores();
 
  private:
@@ -36,7 +35,12 @@ class Scenario {
   void armFault(uint64_t withinPoints);
   void beginOutage(Host& host);
   void rollBack(const Application& application, const std::string& volume);
-  void requireFailedRestore(const std::string& snapshot);
+  // Returns the state in which the job ends.
+  std::string restoreGroup(const std::string& snapshot);
+  bool writesUploads(const std::string& what);
+  void leaveRestoreUnfinished(const std::string& snapshot);
+  void replaceDuringRetry(const std::string& snapshot);
+  void replaceOnOneHome(const std::string& snapshot);
   void resolveLoss(const Application& application);
   void repeatMixedRestore();
 
