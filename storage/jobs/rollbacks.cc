@@ -26,7 +26,15 @@ bool isHalfWritten(const Volume& volume) {
 // A restore that has begun to write cannot be aborted, so one that takes its place cannot either.
 bool replacesUnfinished(const std::vector<Volume>& volumes) {
   const auto unfinished = std::ranges::find_if(volumes, isHalfWritten);
-  if (unfinished != volumes.end() && !std::ranges::all_of(volumes, isHalfWritten))
+  // A volume whose restore does not list the others would not wait for them.
+  const auto listsAll = [&volumes](const Volume& volume) {
+    const std::vector<std::string> listed = volume.restore.value_or(Restore()).volumes;
+    return isHalfWritten(volume) &&
+           (listed.empty() || std::ranges::all_of(volumes, [&](const Volume& each) {
+              return std::ranges::contains(listed, each.id);
+            }));
+  };
+  if (unfinished != volumes.end() && !std::ranges::all_of(volumes, listsAll))
     throw base::ApiError(409,
                          "an earlier restore of volume " + unfinished->name +
                              " has not finished; wait for it, or restore that volume with --only");
