@@ -281,12 +281,16 @@ base::Task<> Rollbacks::saveCurrent(Part& part) {
 
 base::Task<> Rollbacks::replace(Part& part) {
   auto commit = [&part] { part.job.isCommitted = [] { return true; }; };
-  if (part.restore.phase == Restore::Phase::writing) {
+  const bool replaces = part.restore.phase == Restore::Phase::writing;
+  if (replaces) {
     requireUnfinished(site_, part.restore.volumes);
     commit();
   }
-  co_await stopContainers(part);
-  co_await part.party.meet();
+  const std::string error = co_await errorOf(stopContainers(part));
+  // A home that has failed keeps its locks until the others have stored the replacement. Its retry
+  // would otherwise finish the earlier restore.
+  if (error.empty() || replaces) co_await part.party.meet();
+  if (!error.empty()) throw std::runtime_error(error);
   co_await saveCurrent(part);
   co_await part.party.meet();
   commit();
