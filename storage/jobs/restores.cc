@@ -154,17 +154,25 @@ base::Task<> Restores::markWritten(std::string id) {
 base::Task<bool> Restores::awaitsOthers(Volume volume) {
   const Restore restore = volume.restore.value_or(Restore());
   bool awaits = false;
+  std::string mixed;
   for (const std::string& id : restore.volumes) {
     const Volume* other = site_.volumes.find(id);
     const RestorePeer peer = other ? restorePeerOf(volume, *other) : RestorePeer::ready;
-    awaits = awaits || peer == RestorePeer::unwritten;
-    if (peer != RestorePeer::otherSnapshot) continue;
-    const std::string error = mixedRestoreMessage(volume, *other);
-    const std::vector<Volume> alone{volume};
-    // An engine that has restarted may have started them.
-    co_await stopUsers(site_, alone, restore.containers);
-    throw std::runtime_error(error);
+    awaits = awaits || peer != RestorePeer::ready;
+    if (peer == RestorePeer::otherSnapshot) mixed = mixedRestoreMessage(volume, *other);
   }
+
+  // An engine that has restarted may have started them.
+  const auto isRunning = [this](const Follower& each) {
+    const catalog::ContainerIndex::Entry* entry = site_.context.index.find(each.id).entry;
+    return entry && entry->second.running;
+  };
+  std::string error;
+  const std::vector<Volume> alone{volume};
+  if (awaits && std::ranges::any_of(restore.containers, isRunning))
+    error = co_await errorOf(stopUsers(site_, alone, restore.containers));
+  if (!mixed.empty()) throw std::runtime_error(error.empty() ? mixed : mixed + "; " + error);
+  if (!error.empty()) throw std::runtime_error(error);
   co_return awaits;
 }
 
