@@ -39,7 +39,9 @@ std::string mixedRestoreMessage(const Volume& volume, const Volume& other) {
          volume.restore.value_or(Restore()).snapshot + ", and volume " + other.name +
          " at another snapshot, " + other.restore.value_or(Restore()).snapshot +
          "; the containers stay stopped until you run \"docker drover volume restore " +
-         volume.name + "@SNAPSHOT\" again, or restore each volume with --only";
+         volume.name +
+         "@SNAPSHOT\" again; if that is refused, add --only, which also lets the other volumes' "
+         "containers start";
 }
 
 }  // namespace

@@ -48,7 +48,7 @@ std::string afterFailure(const Site& site, const std::vector<Volume>& volumes,
   for (const Volume& each : volumes) {
     const Volume* now = site.volumes.find(each.id);
     if (!now || !isHalfWritten(*now)) continue;
-    if (now->restore->id != id) return "; an earlier restore is unfinished, so try again";
+    if (now->restore->id != id) return "; the earlier restore is still in effect";
     clause = "; the containers stay stopped, and the restore is repeated";
   }
   return clause;
@@ -59,7 +59,8 @@ void requireUnfinished(const Site& site, const std::vector<std::string>& ids) {
   for (const std::string& id : ids) {
     const Volume& volume = site.volumes.get(id);
     if (!isHalfWritten(volume))
-      throw base::ApiError(409, "volume " + volume.name + " has changed meanwhile");
+      throw base::ApiError(409, "the earlier restore of volume " + volume.name +
+                                    " has finished meanwhile; run this restore again");
   }
 }
 
