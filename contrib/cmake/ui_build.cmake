@@ -17,6 +17,11 @@ endforeach()
 file(SHA256 ${COPY}/package-lock.json lockfile)
 set(installed ${COPY}/node_modules/.lockfile-${lockfile})
 if(NOT EXISTS ${installed})
+  # Unlike Debian's Node.js, other builds ignore the certificate authorities that the host trusts.
+  set(authorities /etc/ssl/certs/ca-certificates.crt)
+  if(NOT DEFINED ENV{NODE_EXTRA_CA_CERTS} AND EXISTS ${authorities})
+    set(ENV{NODE_EXTRA_CA_CERTS} ${authorities})
+  endif()
   execute_process(COMMAND ${NPM} ci --ignore-scripts --include=dev --no-audit --no-fund
                   WORKING_DIRECTORY ${COPY} RESULT_VARIABLE failed)
   if(failed AND MODE STREQUAL AUTO)
