@@ -1,5 +1,6 @@
 """Volumes that have their snapshots, backups and rollbacks together."""
 
+import contextlib
 import json
 
 import pytest
@@ -156,6 +157,44 @@ def test_a_label_joins_volumes_on_different_nodes(site):
     server.do("restore", "-f")
     assert assert_one_instant(client, server) == rows
     assert state(server.home, server.container) == "running"
+
+
+@contextlib.contextmanager
+def read_only_file(volume):
+    """Makes the writes of a rollback fail, as a bad disk does."""
+    home = volume.home
+    file = home.direct.get(f"/volumes/{volume.name}").json()["Mountpoint"] + "/file"
+    inside = home.host.inside("pid", "mount")
+    home.host.run(*inside, "mount", "--bind", "--read-only", file, file)
+    try:
+        yield
+    finally:
+        home.host.run(*inside, "umount", "--lazy", file)
+
+
+@pytest.mark.parametrize("snapshots", [["first"], ["first", "second"]], ids=["repeated", "replaced"])
+def test_a_group_stays_stopped_until_a_failed_rollback_is_written(site, snapshots):
+    policy = {"snapshot.group": site.name("shop"), **REPLICATED}
+    apps = healthy, broken = [site.app(policy, on=each) for each in site.nodes[1:]]
+    healthy.awaits(lambda status: broken.name in status["Group"], "the group")
+    for name in ("first", "second", "current"):
+        for each in apps:
+            each.write(name)
+        healthy.snapshot(f"--name={name}")
+
+    with read_only_file(broken):
+        for name in snapshots:
+            assert "the containers stay stopped" in healthy.refuses("restore", "-f", at=name)
+            eventually(lambda: healthy.read() == name, "the healthy volume is written")  # noqa: B023
+            assert (broken.read(), healthy.runs_on(), broken.runs_on()) == ("current", [], [])
+        # An engine that restarts does the same.
+        assert healthy.home.direct.call("POST", f"/containers/{healthy.container}/start").status == 204
+        eventually(lambda: not healthy.runs_on(), "the container is stopped again")
+        broken.awaits(lambda status: status["LastError"], "the cause")
+
+    for each in apps:
+        each.await_running(each.home)
+    assert [each.exec("cat", "/data/file") for each in apps] == [snapshots[-1]] * 2
 
 
 def test_a_group_with_a_node_that_is_down_is_not_touched(site):
