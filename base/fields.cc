@@ -129,14 +129,27 @@ bool fitsType(const rapidjson::Value& json, const JsonType& type) {
 }
 
 std::string describeType(const JsonType& type) {
-  constexpr const char* scalars[] = {"a string", "true or false", "a whole number",
-                                     "a whole number, 0 or more", "a number"};
-  if (type.kind == JsonKind::optional) return describeType(*type.element);
-  if (type.kind == JsonKind::object) return "a JSON object";
-  if (!type.element) return scalars[static_cast<size_t>(type.kind)];
-  const bool hasStrings = describeType(*type.element) == scalars[0];
-  return std::string(type.kind == JsonKind::list ? "a list" : "an object") +
-         (hasStrings ? " of strings" : "");
+  switch (type.kind) {
+    case JsonKind::text:
+      return "a string";
+    case JsonKind::flag:
+      return "true or false";
+    case JsonKind::integer:
+      return "a whole number";
+    case JsonKind::count:
+      return "a whole number, 0 or more";
+    case JsonKind::number:
+      return "a number";
+    case JsonKind::raw:
+      return "a JSON value";
+    case JsonKind::optional:
+      return describeType(*type.element);
+    case JsonKind::object:
+      return "a JSON object";
+    default:
+      return std::string(type.kind == JsonKind::list ? "a list" : "an object") +
+             (describeType(*type.element) == "a string" ? " of strings" : "");
+  }
 }
 
 // A client's text, cut to a length that suits a message.

@@ -25,9 +25,16 @@ struct Restore {
   }
 };
 
+struct Deploy {
+  std::map<std::string, base::RawJson> variables;
+  std::vector<base::RawJson> events;
+  void fields(base::Fields& f) { f("Variables", variables)("Events", events); }
+};
+
+template <class Request = Restore>
 std::string refusalOf(const std::string& body) {
   try {
-    base::decodeRequest<Restore>(body);
+    base::decodeRequest<Request>(body);
     return "accepted";
   } catch (const base::ApiError& error) {
     return std::to_string(error.status()) + " " + error.what();
@@ -83,6 +90,11 @@ Test(fields, an_invalid_request_names_the_member) {
     cr_expect_eq(refusal, "400 " + why, "%s", refusal.c_str());
   }
   cr_expect_eq(refusalOf(""), "accepted");
+}
+
+Test(fields, a_collection_of_any_values_is_named_by_its_own_type) {
+  cr_expect_eq(refusalOf<Deploy>(R"({"Variables":["A=1"]})"), "400 Variables must be an object");
+  cr_expect_eq(refusalOf<Deploy>(R"({"Events":{}})"), "400 Events must be a list");
 }
 
 Test(fields, unknown_members_can_be_warnings) {
