@@ -64,6 +64,7 @@ Fd connectForDescriptors(const std::string& path) {
   sockaddr_un address{.sun_family = AF_UNIX, .sun_path = {}};
   path.copy(address.sun_path, sizeof address.sun_path - 1);
   Fd connection(::socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0));
+  if (!connection) return {};
   ::setsockopt(connection.get(), SOL_SOCKET, SO_SNDTIMEO, &passingTimeout, sizeof passingTimeout);
   if (::connect(connection.get(), reinterpret_cast<sockaddr*>(&address), sizeof address) != 0)
     return {};

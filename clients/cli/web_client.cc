@@ -34,10 +34,12 @@ base::Fd connectToWeb(const ServerAddress& server) {
   int cause = 0;
   for (const addrinfo* each = first; each; each = each->ai_next) {
     base::Fd socket = openSocket(each->ai_family);
-    // On Linux, the timeout for sending also limits connect().
-    ::setsockopt(socket.get(), SOL_SOCKET, SO_SNDTIMEO, &webSendTimeout, sizeof(timeval));
-    ::setsockopt(socket.get(), SOL_SOCKET, SO_RCVTIMEO, &webReadTimeout, sizeof(timeval));
-    if (socket && ::connect(socket.get(), each->ai_addr, each->ai_addrlen) == 0) return socket;
+    if (socket) {
+      // On Linux, the timeout for sending also limits connect().
+      ::setsockopt(socket.get(), SOL_SOCKET, SO_SNDTIMEO, &webSendTimeout, sizeof(timeval));
+      ::setsockopt(socket.get(), SOL_SOCKET, SO_RCVTIMEO, &webReadTimeout, sizeof(timeval));
+      if (::connect(socket.get(), each->ai_addr, each->ai_addrlen) == 0) return socket;
+    }
     cause = errno == EINPROGRESS ? ETIMEDOUT : errno;
   }
   throw std::runtime_error(failure + std::strerror(cause) +

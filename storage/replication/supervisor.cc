@@ -78,7 +78,11 @@ pid_t startCommand(const SuperviseOptions& options) {
   if (child > 0) return child;
   ::prctl(PR_SET_PDEATHSIG, SIGKILL);
   if (options.passesInput) ::dup2(STDIN_FILENO, passedInput);
-  ::dup2(::open("/dev/null", O_RDONLY | O_CLOEXEC), STDIN_FILENO);
+  const int nothing = ::open("/dev/null", O_RDONLY | O_CLOEXEC);
+  if (nothing < 0 || ::dup2(nothing, STDIN_FILENO) < 0) {
+    std::perror("/dev/null");
+    ::_exit(127);
+  }
   ::execv(arguments.front(), arguments.data());
   std::perror(arguments.front());
   ::_exit(127);

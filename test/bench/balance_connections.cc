@@ -26,6 +26,7 @@ namespace {
 
 constexpr uint16_t serverPort = 9'000;
 
+// NOLINTNEXTLINE(clang-analyzer-optin.performance.Padding): the order of the table's columns
 struct Case {
   const char* name;
   bool opensBetween;  // one WebSocket before each change, instead of all at the start
@@ -46,6 +47,7 @@ base::Fd withDeadline(base::Fd socket) {
 template <class Call>
 base::Fd socketAt(uint16_t port, Call bindOrConnect) {
   base::Fd socket(::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0));
+  require(static_cast<bool>(socket), "cannot create a socket");
   const sockaddr_in address{AF_INET, htons(port), {htonl(INADDR_LOOPBACK)}, {}};
   require(
       bindOrConnect(socket.get(), reinterpret_cast<const sockaddr*>(&address), sizeof address) == 0,

@@ -159,7 +159,7 @@ Test(backend_probe, tells_an_open_port_from_a_closed_one) {
   const base::Fd socket(::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0));
   sockaddr_in address{AF_INET, 0, {htonl(INADDR_LOOPBACK)}, {}};
   socklen_t size = sizeof address;
-  cr_assert_eq(::bind(socket.get(), reinterpret_cast<sockaddr*>(&address), size), 0);
+  cr_assert(socket && ::bind(socket.get(), reinterpret_cast<sockaddr*>(&address), size) == 0);
   ::getsockname(socket.get(), reinterpret_cast<sockaddr*>(&address), &size);
   const ProbeTarget target{"a", "127.0.0.1", ntohs(address.sin_port)}, bad{"b", "no address", 1};
   cr_expect(probeServers({target, bad}) ==

@@ -71,9 +71,9 @@ VolumeDirectory::VolumeDirectory(const std::string& path)
 
 base::Fd VolumeDirectory::openDirectory(const std::string& path) const {
   const base::Fd parent = path.empty() ? base::Fd() : openDirectory(docker::parentPath(path));
-  if (!path.empty() && !parent) return {};
-  if (lastName(path) == "..") return {};
-  base::Fd directory(::openat(path.empty() ? root_.get() : parent.get(), lastName(path).c_str(),
+  const base::Fd& above = path.empty() ? root_ : parent;
+  if (!above || lastName(path) == "..") return {};
+  base::Fd directory(::openat(above.get(), lastName(path).c_str(),
                               O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC));
   if (!directory && errno != ENOENT && errno != ENOTDIR && errno != ELOOP)
     requireCall(-1, "open", path);
@@ -82,6 +82,7 @@ base::Fd VolumeDirectory::openDirectory(const std::string& path) const {
 
 base::Fd VolumeDirectory::openEntry(const std::string& path, int flags) const {
   const base::Fd parent = openDirectory(docker::parentPath(path));
+  if (!parent) throw std::system_error(ENOENT, std::generic_category(), "cannot open " + path);
   base::Fd entry(::openat(parent.get(), lastName(path).c_str(),
                           flags | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC, 0600));
   requireCall(entry.get(), "open", path);
@@ -202,8 +203,9 @@ std::string VolumeDirectory::markOf(const std::string& path) const {
 }
 
 void VolumeDirectory::setMark(const std::string& path, std::string_view mark) const {
-  const int result = ::fsetxattr(openEntry(path, O_RDONLY).get(), ownAttribute, mark.data(),
-                                 std::min(mark.size(), maxMarkBytes), 0);
+  const base::Fd entry = openEntry(path, O_RDONLY);
+  const int result =
+      ::fsetxattr(entry.get(), ownAttribute, mark.data(), std::min(mark.size(), maxMarkBytes), 0);
   if (result != 0 && errno != ENOTSUP) requireCall(result, "mark", path);
 }
 

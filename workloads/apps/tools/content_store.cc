@@ -44,12 +44,12 @@ void appendBytes(int file, std::string_view bytes, const fs::path& path) {
 }
 
 void syncFiles(const fs::path& directory, const std::vector<fs::path>& files) {
-  const auto opened = [](const fs::path& path) {
-    return base::Fd(::open(path.c_str(), O_RDONLY | O_CLOEXEC));
+  const auto sync = [](const fs::path& path, int (*call)(int)) {
+    const base::Fd file(::open(path.c_str(), O_RDONLY | O_CLOEXEC));
+    requireWritten(file ? call(file.get()) : -1, path);
   };
-  if (files.size() > maxSeparateSyncs)
-    return requireWritten(::syncfs(opened(directory).get()), directory);
-  for (const fs::path& each : files) requireWritten(::fsync(opened(each).get()), each);
+  if (files.size() > maxSeparateSyncs) return sync(directory, ::syncfs);
+  for (const fs::path& each : files) sync(each, ::fsync);
 }
 
 std::string wholeFile(const fs::path& path) {
