@@ -1,6 +1,7 @@
 #include "storage/stack_snapshots.h"
 
 #include "base/rfc3339.h"
+#include "base/text.h"
 #include "docker/mount_source.h"
 #include "storage/inventory.h"
 #include "storage/jobs/label_sources.h"
@@ -217,8 +218,8 @@ std::vector<std::string> StackSnapshots::restoreWarnings(
   std::vector<std::string> sentences;
   for (const std::string& id : snapshot.volumes) {
     const Volume* volume = site_.volumes.find(id);
-    const std::string writer =
-        volume ? otherWriterOf(site_, stack, volume->name, volume->home) : "";
+    if (!volume) continue;
+    const std::string writer = otherWriterOf(site_, stack, volume->name, volume->home);
     if (writer.empty()) continue;
     std::erase_if(data.leftOut, [volume](const std::string& each) {
       return each.starts_with(volume->name + ",");

@@ -210,7 +210,8 @@ base::Task<> TaskRunner::storeHomesOfRunning(Task task, bool onlyUnknown) {
 // or of another service that gives its data up.
 std::string TaskRunner::leavingWriter(const Task& task) {
   const Service* service = parts_.directory.service(task.service).object;
-  TaskVolumes data = service ? volumesOf(*service, task) : TaskVolumes();
+  if (!service) return {};
+  TaskVolumes data = volumesOf(*service, task);
   if (data.written.empty()) return {};
   // What the slot's previous task has written to is shared with the other service on purpose.
   const Task* previous = nullptr;
