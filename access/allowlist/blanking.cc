@@ -18,6 +18,7 @@ constexpr std::string_view sidekicksKey = "io.drover.task.sidekicks";
 // What a JSON value describes, which decides on its members.
 enum class Part : uint8_t { hidden, object, state, config, host, spec, task, mount, driver };
 
+// NOLINTNEXTLINE(clang-analyzer-optin.performance.Padding): the order of the table's columns
 struct PublicMembers {
   Part of;
   std::string_view names;

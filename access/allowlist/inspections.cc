@@ -42,8 +42,9 @@ void judgeEndpointLinks(Check& check, const rapidjson::Value& config,
     return;
   const Check::Within within(check, "Links");
   for (const auto& endpoint : networks.GetObject()) {
-    for (const docker::Link& each :
-         docker::linksOf(base::JsonWriter().value(endpoint.value).text()))
+    base::JsonWriter json;
+    // NOLINTNEXTLINE(clang-analyzer-unix.Malloc): the writer frees its buffer
+    for (const docker::Link& each : docker::linksOf(json.value(endpoint.value).text()))
       referToLinked(check, each.container);
   }
 }

@@ -66,11 +66,13 @@ void requireUnfinished(const Site& site, const std::vector<std::string>& ids) {
 
 }  // namespace
 
+// NOLINTBEGIN(clang-analyzer-cplusplus.NewDeleteLeaks): std::function frees its target
 Rollbacks::Rollbacks(Site& site, Snapshots& snapshots, Restores& restores)
     : site_(site), snapshots_(snapshots), restores_(restores) {
   site.meetings.handle("roll-back", std::bind_front(&Rollbacks::runForPeer, this));
   site.meetings.handle("rehearse-roll-back", std::bind_front(&Rollbacks::rehearsePart, this));
 }
+// NOLINTEND(clang-analyzer-cplusplus.NewDeleteLeaks)
 
 // Returns the request for each home.
 std::map<std::string, std::string> Rollbacks::requestsFor(const std::vector<RestoreSource>& sources,

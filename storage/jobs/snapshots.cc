@@ -46,6 +46,7 @@ Snapshot storedFor(const Site& site, const Volume& volume, Snapshot snapshot) {
 Snapshots::Snapshots(Site& site, Writers& writers, Dumps& dumps)
     : site_(site), writers_(writers), dumps_(dumps), hooks_(site) {
   site.meetings.handle("take-snapshot", std::bind_front(&Snapshots::takePart, this, nullptr));
+  // NOLINTNEXTLINE(clang-analyzer-cplusplus.NewDeleteLeaks): std::function frees its target
   site.context.metrics.counter("drover_volume_sent_bytes_total",
                                "Compressed bytes that this node has sent to replicas.",
                                [this] { return static_cast<double>(sentBytes_); });

@@ -179,6 +179,7 @@ void Replica::applyNextPass() {
 // The time comes from the file system, whose clock is coarser than the system's.
 void Replica::markApplied() {
   // With multigrain timestamps, a file gets an exact time only after its last one was read.
+  // NOLINTNEXTLINE(clang-analyzer-unix.StdCLibraryFunctions): tree() throws if it cannot open
   require(::fchmod(tree(), statusOf(tree()).st_mode & ALLPERMS), "update the replica's ctime");
   const auto now = static_cast<uint64_t>(nanosecondsOf(statusOf(tree()).st_ctim));
   state_.appliedAt = std::max(state_.appliedAt, now);

@@ -293,7 +293,7 @@ base::Task<Readiness> Rollouts::checkUpdate(Step step) {
   const auto known = outcomes_.find(step.container);
   if (known == outcomes_.end() || known->second.first != Outcome::canceled) co_return readiness;
   // The caller would kill a successor that is still stopping.
-  const LockedSlot stopped = co_await lockSlot(step.container);
+  [[maybe_unused]] const LockedSlot stopped = co_await lockSlot(step.container);
   throw base::ApiError(orchestrator::updateInterrupted, "a client has acted on the container");
 }
 

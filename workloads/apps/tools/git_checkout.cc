@@ -20,8 +20,9 @@ void writeContextFiles(const base::SandboxDirectory& directory, const docker::Fi
     const GitEntry::Kind kind = kinds.at(path);
     if (kind != GitEntry::Kind::link) refuseLfsPointer(path, content);
     const std::string written = directory.write(path, kind == GitEntry::Kind::link ? "" : content);
-    if (kind == GitEntry::Kind::program)
-      std::filesystem::permissions(written, std::filesystem::perms(0755));
+    if (kind != GitEntry::Kind::program) continue;
+    // NOLINTNEXTLINE(clang-analyzer-optin.core.EnumCastOutOfRange): perms is a bit mask
+    std::filesystem::permissions(written, std::filesystem::perms(0755));
   }
 }
 
