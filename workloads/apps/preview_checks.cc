@@ -9,6 +9,7 @@
 #include "workloads/apps/model/preview_specs.h"
 #include "workloads/apps/model/stopping.h"
 #include "workloads/services/node/route_checks.h"
+#include "workloads/services/spec/spec_json.h"
 
 namespace apps {
 namespace {

@@ -2,6 +2,7 @@
 
 #include "workloads/apps/checks.h"
 #include "workloads/apps/model/stopping.h"
+#include "workloads/services/spec/spec_json.h"
 
 namespace apps {
 namespace {

@@ -3,6 +3,7 @@
 #include "workloads/apps/checks.h"
 #include "workloads/apps/model/json_edit.h"
 #include "workloads/apps/model/stopping.h"
+#include "workloads/services/spec/spec_json.h"
 
 namespace apps {
 namespace {

@@ -3,10 +3,12 @@
 #include <algorithm>
 
 #include "ingress/routing/route_rivals.h"
+#include "labels/problem.h"
 #include "workloads/apps/model/json_edit.h"
 #include "workloads/apps/model/port_verdict.h"
 #include "workloads/apps/model/stopping.h"
 #include "workloads/services/node/route_checks.h"
+#include "workloads/services/spec/spec_json.h"
 
 namespace apps {
 namespace {

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/text.h"
 #include "labels/update_labels.h"
 #include "workloads/apps/model/json_edit.h"
 #include "workloads/apps/model/stopping.h"

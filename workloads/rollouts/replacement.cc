@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "cluster/catalog/container_spec.h"
+#include "cluster/catalog/retiring_name.h"
 #include "labels/update_labels.h"
 #include "workloads/rollouts/copied_files.h"
 #include "workloads/rollouts/foreign_platform.h"

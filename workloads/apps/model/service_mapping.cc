@@ -10,6 +10,7 @@
 #include "workloads/apps/model/mapping_parts.h"
 #include "workloads/apps/model/route_ports.h"
 #include "workloads/services/spec/scheduled_jobs.h"
+#include "workloads/services/spec/spec_json.h"
 #include "workloads/services/spec/task_files.h"
 
 namespace apps {

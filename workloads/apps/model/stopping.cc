@@ -3,6 +3,7 @@
 #include "base/size.h"
 #include "workloads/apps/model/json_edit.h"
 #include "workloads/services/spec/spec.h"
+#include "workloads/services/spec/spec_json.h"
 
 namespace apps {
 namespace {

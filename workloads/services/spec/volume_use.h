@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "workloads/services/spec/service.h"
+#include "workloads/services/spec/service_rules.h"
 #include "workloads/services/spec/task_request.h"
 
 namespace services {
