@@ -5,7 +5,6 @@
 #include "storage/jobs/followers.h"
 #include "storage/jobs/home_check.h"
 #include "storage/jobs/host_paths.h"
-#include "storage/jobs/users.h"
 #include "storage/model/loss.h"
 #include "storage/model/plan.h"
 
@@ -44,7 +43,25 @@ std::string mixedRestoreMessage(const Volume& volume, const Volume& other) {
          "containers start";
 }
 
+// Leaves out tasks, which only their service starts and stops.
+base::Task<std::vector<User>> runningContainersOf(Site& site, Volume volume) {
+  const std::vector<Volume> alone{std::move(volume)};
+  std::vector<User> users = co_await usersOf(site, alone);
+  std::erase_if(users, [](const User& each) { return !each.isActive() || each.isTask(); });
+  co_return users;
+}
+
 }  // namespace
+
+std::vector<const Volume*> awaitedByRestore(const Site& site, const Volume& volume) {
+  std::vector<const Volume*> awaited;
+  if (!volume.restore) return awaited;
+  for (const std::string& id : volume.restore->volumes) {
+    const Volume* other = site.volumes.find(id);
+    if (other && restorePeerOf(volume, *other) != RestorePeer::ready) awaited.push_back(other);
+  }
+  return awaited;
+}
 
 base::Task<Restores::Staged> Restores::stage(std::string id, RestoreSource source,
                                              Progress progress) {
@@ -154,28 +171,49 @@ base::Task<> Restores::markWritten(std::string id) {
 }
 
 base::Task<bool> Restores::awaitsOthers(Volume volume) {
-  const Restore restore = volume.restore.value_or(Restore());
-  bool awaits = false;
+  const std::vector<const Volume*> awaited = awaitedByRestore(site_, volume);
+  if (awaited.empty()) co_return false;
   std::string mixed;
-  for (const std::string& id : restore.volumes) {
-    const Volume* other = site_.volumes.find(id);
-    const RestorePeer peer = other ? restorePeerOf(volume, *other) : RestorePeer::ready;
-    awaits = awaits || peer != RestorePeer::ready;
-    if (peer == RestorePeer::otherSnapshot) mixed = mixedRestoreMessage(volume, *other);
+  for (const Volume* other : awaited) {
+    if (restorePeerOf(volume, *other) == RestorePeer::otherSnapshot)
+      mixed = mixedRestoreMessage(volume, *other);
   }
-
-  // An engine that has restarted may have started them.
-  const auto isRunning = [this](const Follower& each) {
-    const catalog::ContainerIndex::Entry* entry = site_.context.index.find(each.id).entry;
-    return entry && entry->second.running;
-  };
-  std::string error;
-  const std::vector<Volume> alone{volume};
-  if (awaits && std::ranges::any_of(restore.containers, isRunning))
-    error = co_await errorOf(stopUsers(site_, alone, restore.containers));
+  const std::string error = co_await errorOf(stopWhileWaiting(std::move(volume)));
   if (!mixed.empty()) throw std::runtime_error(error.empty() ? mixed : mixed + "; " + error);
   if (!error.empty()) throw std::runtime_error(error);
-  co_return awaits;
+  co_return true;
+}
+
+base::Task<> Restores::stopWhileWaiting(Volume volume) {
+  std::vector<User> running = co_await runningContainersOf(site_, volume);
+  // If the wait has just ended, another volume of the group may have started them.
+  if (running.empty() || awaitedByRestore(site_, volume).empty()) co_return;
+  co_await stopAgain(std::move(volume), std::move(running));
+}
+
+// An engine that restarts can start containers, even ones that were stopped before the restore.
+// They may have changed the volumes that were already written, so those are written again.
+base::Task<> Restores::stopAgain(Volume volume, std::vector<User> running) {
+  co_await requireRestartable(site_, running);
+  std::vector<std::string> ids = volume.restore.value_or(Restore()).volumes;
+  if (ids.empty()) ids.push_back(volume.id);
+  for (const std::string& id : ids) {
+    const Volume* member = site_.volumes.find(id);
+    if (!member || !member->restore || !site_.isHome(*member)) continue;
+    std::vector<User> users = running;
+    std::erase_if(users, [member](const User& each) {
+      return !std::ranges::contains(each.mounted, member->name);
+    });
+    std::function<void(Volume&, Restore&)> invalidate = [&users](Volume&, Restore& restore) {
+      if (restore.phase != Restore::Phase::writing) return;
+      restore.isWritten = false;
+      addActiveContainers(restore.containers, users);
+    };
+    if (!users.empty()) co_await edit(id, std::move(invalidate));
+  }
+  const Restore restore = site_.volumes.get(volume.id).restore.value_or(Restore());
+  const std::vector<Volume> alone{volume};
+  co_await stopUsers(site_, alone, restore.containers);
 }
 
 // A container starts only when none of its volumes is held. A volume that is still lost keeps them
@@ -238,9 +276,8 @@ base::Task<> Restores::resumeLocked(std::string id, Progress progress) {
 
 base::Task<> Restores::writeAgain(Volume volume, Progress progress) {
   const Restore restore = volume.restore.value_or(Restore());
-  const std::vector<Volume> alone{volume};
-  // An engine that has restarted may have started them.
-  co_await stopUsers(site_, alone, restore.containers);
+  std::vector<User> running = co_await runningContainersOf(site_, volume);
+  co_await stopAgain(volume, std::move(running));
   if (volume.isExternal) co_await releaseReplacedDirectory(site_, volume);
   if (restore.acceptsHome) {
     co_await provideHome(site_, volume);

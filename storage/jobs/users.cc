@@ -219,6 +219,14 @@ std::vector<std::string> idsOf(const std::vector<Volume>& volumes) {
   return ids;
 }
 
+void addActiveContainers(std::vector<Follower>& containers, const std::vector<User>& users) {
+  for (const User& each : users) {
+    const Follower follower{each.id, true};
+    if (each.isActive() && !each.isTask() && !std::ranges::contains(containers, follower))
+      containers.push_back(follower);
+  }
+}
+
 base::Task<> stopUsers(Site& site, std::vector<Volume> volumes, std::vector<Follower> containers) {
   for (auto each = containers.rbegin(); each != containers.rend(); ++each) {
     const catalog::ContainerIndex::Entry* entry = site.context.index.find(each->id).entry;

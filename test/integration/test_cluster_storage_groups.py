@@ -172,16 +172,21 @@ def read_only_file(volume):
         home.host.run(*inside, "umount", "--lazy", file)
 
 
-@pytest.mark.parametrize("snapshots", [["first"], ["first", "second"]], ids=["repeated", "replaced"])
-def test_a_group_stays_stopped_until_a_failed_rollback_is_written(site, snapshots):
+def group_with_snapshots(site):
+    """Returns two applications on two nodes. Each snapshot of their group has its own name in the file."""
     policy = {"snapshot.group": site.name("shop"), **REPLICATED}
-    apps = healthy, broken = [site.app(policy, on=each) for each in site.nodes[1:]]
-    healthy.awaits(lambda status: broken.name in status["Group"], "the group")
+    apps = [site.app(policy, on=each) for each in site.nodes[1:]]
+    apps[0].awaits(lambda status: apps[1].name in status["Group"], "the group")
     for name in ("first", "second", "current"):
         for each in apps:
             each.write(name)
-        healthy.snapshot(f"--name={name}")
+        apps[0].snapshot(f"--name={name}")
+    return apps
 
+
+@pytest.mark.parametrize("snapshots", [["first"], ["first", "second"]], ids=["repeated", "replaced"])
+def test_a_group_stays_stopped_until_a_failed_rollback_is_written(site, snapshots):
+    apps = healthy, broken = group_with_snapshots(site)
     with read_only_file(broken):
         for name in snapshots:
             assert "the containers stay stopped" in healthy.refuses("restore", "-f", at=name)
@@ -195,6 +200,21 @@ def test_a_group_stays_stopped_until_a_failed_rollback_is_written(site, snapshot
     for each in apps:
         each.await_running(each.home)
     assert [each.exec("cat", "/data/file") for each in apps] == [snapshots[-1]] * 2
+
+
+def test_a_rollback_undoes_the_writes_of_a_container_that_starts_while_it_waits(site):
+    healthy, broken = group_with_snapshots(site)
+    site.docker("create", "--init", "--name=writer", f"--volume={healthy.name}:/data", "busybox",
+                "sh", "-c", "[ -e /ran ] || echo changed >/data/file; touch /ran; exec sleep 1d")  # fmt: skip
+    with read_only_file(broken):
+        healthy.refuses("restore", "-f", at="first")
+        eventually(lambda: healthy.read() == "first", "the healthy volume is written")
+        # An engine that restarts does the same with a stopped container whose restart policy is `always`.
+        assert healthy.home.direct.call("POST", "/containers/writer/start").status == 204
+        eventually(lambda: state(healthy.home, "writer") == "exited", "the container is stopped")
+
+    eventually(lambda: state(healthy.home, "writer") == "running", "the container runs again")
+    assert (healthy.read(), broken.read()) == ("first", "first")
 
 
 def test_a_group_with_a_node_that_is_down_is_not_touched(site):
