@@ -3,9 +3,27 @@
 #include "base/url.h"
 #include "storage/jobs/groups.h"
 #include "storage/jobs/home_check.h"
+#include "storage/jobs/restores.h"
 #include "storage/model/loss.h"
 
 namespace storage {
+namespace {
+
+// A start waits for a restore only while that can be expected to end.
+void refuseStalledRestore(const Site& site, const Volume& volume) {
+  const std::string refusal = "volume " + volume.name + " is not restored yet: ";
+  const VolumeStatus own = site.reports.of(volume);
+  if (own.errors.contains("restore")) throw base::ApiError(409, refusal + own.errors.at("restore"));
+  for (const Volume* other : awaitedByRestore(site, volume)) {
+    const std::string waits = refusal + "it waits for volume " + other->name + " of its group";
+    if (!site.peers.isUp(other->home)) throw base::ApiError(409, waits + ", whose node is down");
+    const VolumeStatus status = site.reports.of(*other);
+    if (status.errors.contains("restore"))
+      throw base::ApiError(409, waits + ": " + status.errors.at("restore"));
+  }
+}
+
+}  // namespace
 
 Gate::Gate(Site& site, const Writers& writers, Freezer& freezer)
     : site_(site), writers_(writers), freezer_(freezer) {
@@ -72,10 +90,7 @@ base::Task<> Gate::awaitVolume(std::string name) {
                                     site_.peers.nameOf(home) +
                                     ", and this container has an earlier copy of it");
     if (isBusy(*volume)) {
-      const VolumeStatus status = site_.reports.of(*volume);
-      if (volume->restore && status.errors.contains("restore"))
-        throw base::ApiError(
-            409, "volume " + name + " is not restored yet: " + status.errors.at("restore"));
+      if (volume->restore) refuseStalledRestore(site_, *volume);
       co_await base::sleepFor(site_.context.loop, milliseconds(50));
       continue;
     }

@@ -196,6 +196,8 @@ def test_a_group_stays_stopped_until_a_failed_rollback_is_written(site, snapshot
         assert healthy.home.direct.call("POST", f"/containers/{healthy.container}/start").status == 204
         eventually(lambda: not healthy.runs_on(), "the container is stopped again")
         broken.awaits(lambda status: status["LastError"], "the cause")
+        refused = site.via.api.call("POST", f"/containers/{healthy.container}/start")
+        assert refused.status == 409 and f"waits for volume {broken.name}" in refused.json()["message"]
 
     for each in apps:
         each.await_running(each.home)
