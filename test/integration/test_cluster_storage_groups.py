@@ -198,6 +198,7 @@ def test_a_group_stays_stopped_until_a_failed_rollback_is_written(site, snapshot
         broken.awaits(lambda status: status["LastError"], "the cause")
         refused = site.via.api.call("POST", f"/containers/{healthy.container}/start")
         assert refused.status == 409 and f"waits for volume {broken.name}" in refused.json()["message"]
+        assert "unfinished restore" in broken.refuses("forget", "-f", at=snapshots[-1])
 
     for each in apps:
         each.await_running(each.home)
