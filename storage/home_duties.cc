@@ -286,7 +286,10 @@ bool HomeDuties::isDue(const labels::Schedule& schedule, int64_t last,
   return next <= now;
 }
 
+// This runs after each start of droverd, so it also frees the space that a killed rollback has
+// taken.
 base::Task<> HomeDuties::seed(Volume volume) {
+  co_await operations_.restores.discardLeftovers(volume);
   co_await seedReplicas(site_, volume.id);
   memoryOf(volume).seeded = {volume.epoch, volume.nodesWith(Role::replica)};
 }

@@ -14,6 +14,15 @@ namespace {
 // For the file system's own records, and for files that take more than their size.
 constexpr uint64_t restoreMargin = 1024 * 1024;
 
+std::string stagingPathOf(const std::string& id) {
+  return std::string(storePath) + "/staging/" + id;
+}
+
+base::Task<> clearStaging(Site& site, std::string node, std::string id) {
+  const Worker worker = co_await site.workers.ensure(std::move(node), id);
+  co_await runProgram(worker, words("clear", "path=" + stagingPathOf(id)));
+}
+
 Volume sourceVolumeOf(const Site& site, const Restore& restore) {
   if (restore.target.empty()) return site.volumes.get(restore.source);
   Volume foreign;
@@ -67,8 +76,7 @@ base::Task<Restores::Staged> Restores::stage(std::string id, RestoreSource sourc
                                              Progress progress) {
   const JobNeeds needs{.store = id};
   OpenSource open = co_await openSource(site_, source, needs);
-  Staged staged{std::move(open.repository), std::string(storePath) + "/staging/" + id,
-                source.snapshot.exclusions};
+  Staged staged{std::move(open.repository), stagingPathOf(id), source.snapshot.exclusions};
   const Arguments clear = words("clear", "path=" + staged.directory);
   co_await runProgram(staged.repository.worker(), clear);
   const std::string error =
@@ -80,6 +88,14 @@ base::Task<Restores::Staged> Restores::stage(std::string id, RestoreSource sourc
 
 base::Task<> Restores::discard(Staged staged) {
   co_await runProgram(staged.repository.worker(), words("clear", "path=" + staged.directory));
+}
+
+base::Task<> Restores::discardLeftovers(Volume volume) {
+  const base::KeyedLock::Guard staging = co_await site_.locks.acquire(stagingLock, volume.id);
+  const std::vector<std::string> nodes = volume.snapshotNodes();
+  for (const std::string& node : nodes) {
+    if (site_.peers.isUp(node)) co_await errorOf(clearStaging(site_, node, volume.id));
+  }
 }
 
 // A rollback may use the space that storage_min_free reserves, because it is a way out of trouble.

@@ -20,6 +20,8 @@ class Restores {
 
   // Continues the restore that the object records, if there is one.
   base::Task<> resume(std::string id, Progress progress);
+  // Removes the files that an interrupted rollback has staged, as far as the nodes respond.
+  base::Task<> discardLeftovers(Volume volume);
 
   // ---- its steps, for a rollback
 

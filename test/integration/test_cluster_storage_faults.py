@@ -103,6 +103,19 @@ def test_the_container_resumes_when_the_worker_fails_during_a_pause(site, fault)
     assert tree(directory(app.replica, app.worker) / "volume") == tree(app.path)
 
 
+def test_a_rollback_that_is_killed_leaves_no_copy_of_the_snapshot(site):
+    app = site.app(REPLICATED, "--stop-timeout=15", script="trap '' TERM; sleep 1d")
+    app.write("first")
+    app.snapshot()
+    home, staging = app.home, directory(app.replica, app.worker) / "staging"
+    app.do("restore", "-f", "--detach")
+    app.awaits(lambda status: status["State"] == "restoring", "the container is being stopped")
+    site.kill(home)
+    assert list(staging.rglob("file"))
+    home.start()
+    eventually(lambda: not list(staging.rglob("file")), "the copy is removed")
+
+
 def test_a_pause_that_runs_over_commits_nothing(site):
     # With a policy from the start, the first copy could succeed while the volume is still small.
     app = with_long_pauses(site, {}, megabytes=1000)
