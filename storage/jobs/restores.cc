@@ -48,8 +48,8 @@ std::string mixedRestoreMessage(const Volume& volume, const Volume& other) {
          " at another snapshot, " + other.restore.value_or(Restore()).snapshot +
          "; the containers stay stopped until you run \"docker drover volume restore " +
          volume.name +
-         "@SNAPSHOT\" again; if that is refused, add --only, which also lets the other volumes' "
-         "containers start";
+         "@SNAPSHOT\" again; if that is refused, add --only, after which the other volumes no "
+         "longer wait for this one";
 }
 
 // Leaves out tasks, which only their service starts and stops.

@@ -25,7 +25,7 @@ bool isHalfWritten(const Volume& volume) {
 
 // A restore that has begun to write cannot be aborted, so one that takes its place cannot either.
 bool replacesUnfinished(const std::vector<Volume>& volumes) {
-  const auto unfinished = std::ranges::find_if(volumes, isHalfWritten);
+  if (std::ranges::none_of(volumes, isHalfWritten)) return false;
   // A volume whose restore does not list the others would not wait for them.
   const auto listsAll = [&volumes](const Volume& volume) {
     const std::vector<std::string> listed = volume.restore.value_or(Restore()).volumes;
@@ -34,24 +34,27 @@ bool replacesUnfinished(const std::vector<Volume>& volumes) {
               return std::ranges::contains(listed, each.id);
             }));
   };
-  if (unfinished != volumes.end() && !std::ranges::all_of(volumes, listsAll))
-    throw base::ApiError(409,
-                         "an earlier restore of volume " + unfinished->name +
-                             " has not finished; wait for it, or restore that volume with --only");
-  return unfinished != volumes.end();
+  if (std::ranges::all_of(volumes, listsAll)) return true;
+  auto obstacle = std::ranges::find_if(
+      volumes, [&](const Volume& each) { return isHalfWritten(each) && !listsAll(each); });
+  if (obstacle == volumes.end()) obstacle = std::ranges::find_if(volumes, isHalfWritten);
+  throw base::ApiError(409,
+                       "an earlier restore of volume " + obstacle->name +
+                           " has not finished; wait for it, or restore that volume with --only");
 }
 
 // Returns a clause that says what becomes of the volumes now that the restore `id` has failed.
 std::string afterFailure(const Site& site, const std::vector<Volume>& volumes,
                          const std::string& id) {
-  std::string clause;
+  bool hasThis = false, hasEarlier = false;
   for (const Volume& each : volumes) {
     const Volume* now = site.volumes.find(each.id);
-    if (!now || !isHalfWritten(*now)) continue;
-    if (now->restore->id != id) return "; the earlier restore is still in effect";
-    clause = "; the containers stay stopped, and the restore is repeated";
+    if (now && isHalfWritten(*now)) (now->restore->id == id ? hasThis : hasEarlier) = true;
   }
-  return clause;
+  if (hasThis && hasEarlier)
+    return "; only some of the volumes have replaced the earlier restore, so run this one again";
+  if (hasEarlier) return "; the earlier restore is still in effect";
+  return hasThis ? "; the containers stay stopped, and the restore is repeated" : "";
 }
 
 // One home can finish the earlier restore while the others already wait with their locks.
