@@ -101,6 +101,8 @@ def test_nothing_stops_for_a_mistake(cluster, tmp_path):
                     {"HostConfig": {"PortBindings": {"1/tcp": None}}},
                     {"HostConfig": {"AutoRemove": True}}):
         assert one.api.post("/drover/containers/web/recreate", {"Changes": changes}).status in (400, 409), changes
+    mistyped = patch(tmp_path, {"HostConfig": {"NetworkMode": "nosuch"}})
+    assert "network nosuch not found" in error(one, "container", "recreate", "web", *mistyped)
     assert one.api.post("/drover/containers/nothing/recreate", {}).status == 404
     assert (names(one), inspect(one)["State"]["StartedAt"]) == (["web running"], before)
 

@@ -174,8 +174,11 @@ base::Task<base::Status> ContainerMove::startInstead(Members& members) {
 base::Task<base::Status> ContainerMove::startSuccessors(const Members& members) {
   for (const Member& each : members) {
     catalog::NodeReply started = co_await parts_.nodeClient.start(each.to, each.successor);
-    // The wait for an update finds out why its successor is gone.
-    if (!started.done && !(each.update && started.status == 404)) co_return outcomeOf(started);
+    if (started.done) continue;
+    if (!each.update || started.status != 404) co_return outcomeOf(started);
+    // The wait for an update finds out why its successor is gone, but a missing network is 404 too.
+    catalog::NodeReply found = co_await parts_.nodeClient.inspect(each.to, each.successor);
+    if (found.done) co_return outcomeOf(started);
   }
   const base::Time started = parts_.loop.now();
   for (const Member& each : members) {
