@@ -437,6 +437,18 @@ class Writer {
   std::pair<uint32_t, uint32_t> name_;  // where it begins, and its size
 };
 
+// An element of a list has no name, so messages about it use that of the list.
+void nameMisfitElements(std::vector<GoNode>& nodes) {
+  for (size_t list = 0; list < nodes.size(); list++) {
+    if (!nodes[list].type || nodes[list].type->kind != Kind::list) continue;
+    for (size_t each = list + 1; each < nodes[list].next; each = nodes[each].next) {
+      if (nodes[each].type) continue;
+      nodes[each].name = nodes[list].name;
+      nodes[each].nameSize = nodes[list].nameSize;
+    }
+  }
+}
+
 }  // namespace
 
 const GoNode* GoReading::misfit() const {
@@ -463,6 +475,7 @@ GoReading readAsGo(std::string_view text, const GoType& type) {
   reading.after = text.substr(scanner.at());
   reading.text.reserve(value.size());
   Writer(reading).value(type, {&value, 1});
+  nameMisfitElements(reading.nodes);
   return reading;
 }
 

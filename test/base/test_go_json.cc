@@ -206,5 +206,6 @@ Test(go_json, tells_the_first_value_that_does_not_fit) {
   const base::GoNode* wrong = reading.misfit();
   cr_assert(wrong);
   cr_expect_eq(reading.text.substr(wrong->begin, wrong->end - wrong->begin), "1");
+  cr_expect_eq(reading.text.substr(wrong->name, wrong->nameSize), "Env");
   cr_expect_eq(base::readAsGo(R"({"Env":["a",null]})", bodyType).misfit(), nullptr);
 }
