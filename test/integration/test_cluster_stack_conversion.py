@@ -38,6 +38,7 @@ def test_a_project_that_a_stack_would_change_is_refused(start_node, tmp_path):
         return node.api.post(route, {"Files": {"compose.yaml": FILE + more}, "Variables": variables})
 
     assert "no loopback port 8101" in plan().message
+    assert "must be a string" in plan(BIND=["127.0.0.1"]).message
     assert plan(BIND="127.0.0.1").status == 200, plan(BIND="127.0.0.1").message
 
     route = "    deploy: {labels: [io.drover.lb.old.host=old.example]}"

@@ -30,7 +30,13 @@ const api::Texts& limited(const api::Texts& list, const char* name) {
 // A number or a boolean stands for its text, and null for an empty one.
 docker::Variables variablesOf(const std::map<std::string, base::RawJson>& given) {
   docker::Variables variables;
-  for (const auto& [name, value] : given) variables[name] = plainText(base::parseJson(value.text));
+  for (const auto& [name, value] : given) {
+    const rapidjson::Document json = base::parseJson(value.text);
+    if (json.IsArray() || json.IsObject())
+      refuseRequest("the value of " + labels::shown(name) +
+                    " must be a string, a number or a boolean");
+    variables[name] = plainText(json);
+  }
   return variables;
 }
 
