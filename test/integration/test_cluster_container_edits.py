@@ -101,14 +101,20 @@ def test_nothing_stops_for_a_mistake(cluster, tmp_path):
                     {"HostConfig": {"PortBindings": {"1/tcp": None}}},
                     {"HostConfig": {"AutoRemove": True}}):
         assert one.api.post("/drover/containers/web/recreate", {"Changes": changes}).status in (400, 409), changes
-    mistyped = patch(tmp_path, {"HostConfig": {"NetworkMode": "nosuch"}})
-    assert "network nosuch not found" in error(one, "container", "recreate", "web", *mistyped)
     assert one.api.post("/drover/containers/nothing/recreate", {}).status == 404
     assert (names(one), inspect(one)["State"]["StartedAt"]) == (["web running"], before)
 
     service(one, "app")
     await_running(one, "app", 1)
     assert "update the service" in error(one, "container", "recreate", one.docker("ps", "-q", "-f", "name=app"))
+
+
+def test_an_unknown_network_is_named_and_the_old_container_runs_again(cluster, tmp_path):
+    one, two, _ = cluster
+    with_data(one, two)
+    mistyped = patch(tmp_path, {"HostConfig": {"NetworkMode": "nosuch"}})
+    assert "network nosuch not found" in error(one, "container", "recreate", "web", *mistyped)
+    assert names(one) == ["web running"]
 
 
 def test_a_stopped_container_is_corrected_and_keeps_its_image(cluster, tmp_path):

@@ -13,8 +13,7 @@ namespace {
 // What a container's networks carry to it. Each value includes the earlier ones.
 enum class Carries : uint8_t { nothing, routes, publishedPorts };
 
-base::Task<catalog::NodeReply> inspectNetwork(catalog::Context& c, cluster::Node node,
-                                              std::string name) {
+base::Task<Carries> carriedByNetwork(catalog::Context& c, cluster::Node node, std::string name) {
   const std::string reference = base::encodeQueryValue(name), path = "/networks/" + reference;
   catalog::NodeReply reply = co_await c.nodeClient.get(node, path);
   if (reply.status == 404) {
@@ -22,19 +21,7 @@ base::Task<catalog::NodeReply> inspectNetwork(catalog::Context& c, cluster::Node
     const catalog::Located located = co_await c.locator.find(catalog::Kind::network, reference);
     if (located.node) reply = co_await c.nodeClient.get(*located.node, path);
   }
-  co_return reply;
-}
-
-// Engine 20.10 reports an unknown network only at the start, when the old container has stopped.
-base::Task<> requireNetwork(catalog::Context& c, cluster::Node node, std::string name) {
-  if (name == "default" || name.starts_with("container:")) co_return;
-  const catalog::NodeReply reply = co_await inspectNetwork(c, std::move(node), name);
-  if (reply.status == 404) throw base::ApiError(409, "network " + name + " not found");
-}
-
-base::Task<Carries> carriedByNetwork(catalog::Context& c, cluster::Node node, std::string name) {
-  const catalog::NodeReply reply = co_await inspectNetwork(c, std::move(node), name);
-  // Modes such as "default" are no networks.
+  // The create reports an unknown network. Modes such as "default" are no networks.
   if (reply.status == 404) co_return Carries::publishedPorts;
   if (!reply.done) throw base::ApiError(503, "cannot inspect network " + name + ": " + reply.why());
   const rapidjson::Document network = base::parseJson(reply.body);
@@ -73,12 +60,8 @@ base::Task<std::string> whyCutOff(catalog::Context& c, cluster::Node node, std::
   const bool addsPorts = publishesPorts(edited) && !publishesPorts(original);
   const bool addsRoute = hasRoute(after) && !hasRoute(before);
   if (original.networks() == edited.networks() && !addsPorts && !addsRoute) co_return "";
-  const std::vector<std::string> had = original.networks(), has = edited.networks();
-  for (const std::string& each : has) {
-    if (!std::ranges::contains(had, each)) co_await requireNetwork(c, node, each);
-  }
-  const Carries earlier = co_await carriedByAll(c, node, had);
-  const Carries later = co_await carriedByAll(c, node, has);
+  const Carries earlier = co_await carriedByAll(c, node, original.networks());
+  const Carries later = co_await carriedByAll(c, node, edited.networks());
   // What was cut off before does not prevent an edit.
   if (later < Carries::publishedPorts && publishesPorts(edited) &&
       (addsPorts || earlier == Carries::publishedPorts))

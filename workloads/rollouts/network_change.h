@@ -8,8 +8,8 @@
 
 namespace rollouts {
 
-// Returns why the spec `after` would, or an empty string. Throws base::ApiError if it adds an
-// unknown network. `node` has the container. `c` must outlive the task.
+// Returns why the spec `after` would, or an empty string. `node` has the container. `c` must
+// outlive the task.
 base::Task<std::string> whyCutOff(catalog::Context& c, cluster::Node node, std::string before,
                                   std::string after);
 
