@@ -5,6 +5,7 @@
 #include "storage/jobs/followers.h"
 #include "storage/jobs/home_check.h"
 #include "storage/jobs/host_paths.h"
+#include "storage/jobs/users.h"
 #include "storage/model/loss.h"
 #include "storage/model/plan.h"
 
@@ -52,12 +53,14 @@ std::string mixedRestoreMessage(const Volume& volume, const Volume& other) {
          "longer wait for this one";
 }
 
-// Leaves out tasks, which only their service starts and stops.
-base::Task<std::vector<User>> runningContainersOf(Site& site, Volume volume) {
-  const std::vector<Volume> alone{std::move(volume)};
-  std::vector<User> users = co_await usersOf(site, alone);
-  std::erase_if(users, [](const User& each) { return !each.isActive() || each.isTask(); });
-  co_return users;
+// An engine that restarts can start containers, even ones that were stopped before the restore.
+std::vector<Follower> containersToStop(const Site& site, const Volume& volume) {
+  std::vector<Follower> containers = volume.restore.value_or(Restore()).containers;
+  for (const std::string& id : stoppableUsersHere(site, volume.name)) {
+    const Follower follower{id, true};
+    if (!std::ranges::contains(containers, follower)) containers.push_back(follower);
+  }
+  return containers;
 }
 
 }  // namespace
@@ -194,42 +197,25 @@ base::Task<bool> Restores::awaitsOthers(Volume volume) {
     if (restorePeerOf(volume, *other) == RestorePeer::otherSnapshot)
       mixed = mixedRestoreMessage(volume, *other);
   }
-  const std::string error = co_await errorOf(stopWhileWaiting(std::move(volume)));
+
+  // Their writes are kept, because this node may not know yet that the group has started again.
+  const auto isRunning = [this](const Follower& each) {
+    const catalog::ContainerIndex::Entry* entry = site_.context.index.find(each.id).entry;
+    return entry && entry->second.running;
+  };
+  std::string error;
+  const std::vector<Volume> alone{volume};
+  const std::vector<Follower> containers = containersToStop(site_, volume);
+  if (const auto running = std::ranges::find_if(containers, isRunning);
+      running != containers.end()) {
+    site_.context.log.warn(
+        "a container may have changed a restored volume before its group was restored",
+        {{"volume", volume.name}, {"container", running->id}});
+    error = co_await errorOf(stopUsers(site_, alone, containers));
+  }
   if (!mixed.empty()) throw std::runtime_error(error.empty() ? mixed : mixed + "; " + error);
   if (!error.empty()) throw std::runtime_error(error);
   co_return true;
-}
-
-base::Task<> Restores::stopWhileWaiting(Volume volume) {
-  std::vector<User> running = co_await runningContainersOf(site_, volume);
-  // If the wait has just ended, another volume of the group may have started them.
-  if (running.empty() || awaitedByRestore(site_, volume).empty()) co_return;
-  co_await stopAgain(std::move(volume), std::move(running));
-}
-
-// An engine that restarts can start containers, even ones that were stopped before the restore.
-// They may have changed the volumes that were already written, so those are written again.
-base::Task<> Restores::stopAgain(Volume volume, std::vector<User> running) {
-  co_await requireRestartable(site_, running);
-  std::vector<std::string> ids = volume.restore.value_or(Restore()).volumes;
-  if (ids.empty()) ids.push_back(volume.id);
-  for (const std::string& id : ids) {
-    const Volume* member = site_.volumes.find(id);
-    if (!member || !member->restore || !site_.isHome(*member)) continue;
-    std::vector<User> users = running;
-    std::erase_if(users, [member](const User& each) {
-      return !std::ranges::contains(each.mounted, member->name);
-    });
-    std::function<void(Volume&, Restore&)> invalidate = [&users](Volume&, Restore& restore) {
-      if (restore.phase != Restore::Phase::writing) return;
-      restore.isWritten = false;
-      addActiveContainers(restore.containers, users);
-    };
-    if (!users.empty()) co_await edit(id, std::move(invalidate));
-  }
-  const Restore restore = site_.volumes.get(volume.id).restore.value_or(Restore());
-  const std::vector<Volume> alone{volume};
-  co_await stopUsers(site_, alone, restore.containers);
 }
 
 // A container starts only when none of its volumes is held. A volume that is still lost keeps them
@@ -292,8 +278,8 @@ base::Task<> Restores::resumeLocked(std::string id, Progress progress) {
 
 base::Task<> Restores::writeAgain(Volume volume, Progress progress) {
   const Restore restore = volume.restore.value_or(Restore());
-  std::vector<User> running = co_await runningContainersOf(site_, volume);
-  co_await stopAgain(volume, std::move(running));
+  const std::vector<Volume> alone{volume};
+  co_await stopUsers(site_, alone, containersToStop(site_, volume));
   if (volume.isExternal) co_await releaseReplacedDirectory(site_, volume);
   if (restore.acceptsHome) {
     co_await provideHome(site_, volume);

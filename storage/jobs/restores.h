@@ -7,7 +7,6 @@
 #include <vector>
 
 #include "storage/jobs/restore_sources.h"
-#include "storage/jobs/users.h"
 
 namespace storage {
 
@@ -50,8 +49,6 @@ class Restores {
   base::Task<> resumeLocked(std::string id, Progress progress);
   // Whether another volume of its group is not written yet. Throws if one gets another snapshot.
   base::Task<bool> awaitsOthers(Volume volume);
-  base::Task<> stopWhileWaiting(Volume volume);
-  base::Task<> stopAgain(Volume volume, std::vector<User> running);
   base::Task<> writeAgain(Volume volume, Progress progress);
   base::Task<> restoreDirectly(Volume volume, RestoreSource source, Progress progress);
   base::Task<> edit(std::string id, std::function<void(Volume&, Restore&)> change);

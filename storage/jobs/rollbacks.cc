@@ -234,7 +234,11 @@ base::Task<> Rollbacks::stopContainers(Part& part) {
     restore.snapshot = part.sources[i].snapshot.id;
     if (volumes[i].restore) restore.containers = volumes[i].restore->containers;
     restore.acceptsHome = isHalfWritten(volumes[i]) && volumes[i].restore->acceptsHome;
-    addActiveContainers(restore.containers, users);
+    for (const User& each : users) {
+      const Follower follower{each.id, true};
+      if (each.isActive() && !each.isTask() && !std::ranges::contains(restore.containers, follower))
+        restore.containers.push_back(follower);
+    }
     Directory::Change begin = [&](Volume& each) {
       if (each.epoch != volumes[i].epoch || each.removed ||
           isHalfWritten(each) != (restore.phase == Restore::Phase::writing))

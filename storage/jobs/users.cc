@@ -219,12 +219,14 @@ std::vector<std::string> idsOf(const std::vector<Volume>& volumes) {
   return ids;
 }
 
-void addActiveContainers(std::vector<Follower>& containers, const std::vector<User>& users) {
-  for (const User& each : users) {
-    const Follower follower{each.id, true};
-    if (each.isActive() && !each.isTask() && !std::ranges::contains(containers, follower))
-      containers.push_back(follower);
+std::vector<std::string> stoppableUsersHere(const Site& site, const std::string& name) {
+  std::vector<std::string> ids;
+  for (const auto* entry : recordedUsersOn(site, site.context.nodes.self(), name)) {
+    if (!entry->second.running || orchestrator::isTask(entry->second.labels)) continue;
+    const std::optional<docker::CreateRequest> spec = specOf(site, *entry);
+    if (spec && !spec->removesItself()) ids.push_back(entry->first);
   }
+  return ids;
 }
 
 base::Task<> stopUsers(Site& site, std::vector<Volume> volumes, std::vector<Follower> containers) {

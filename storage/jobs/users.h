@@ -66,8 +66,9 @@ std::optional<User> recordedUser(const Site& site, const catalog::ContainerIndex
 
 std::vector<std::string> idsOf(const std::vector<Volume>& volumes);
 
-// Adds the active ones of `users` that are neither tasks nor in `containers` yet.
-void addActiveContainers(std::vector<Follower>& containers, const std::vector<User>& users);
+// By the records: the IDs of the containers that run with the volume on this node, except tasks and
+// those that a stop would remove.
+std::vector<std::string> stoppableUsersHere(const Site& site, const std::string& name);
 // Stops the containers that use the volumes, the last one first. Tasks are stopped by their
 // service, because the volumes are held.
 base::Task<> stopUsers(Site& site, std::vector<Volume> volumes, std::vector<Follower> containers);

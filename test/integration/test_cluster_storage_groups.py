@@ -205,19 +205,21 @@ def test_a_group_stays_stopped_until_a_failed_rollback_is_written(site, snapshot
     assert [each.exec("cat", "/data/file") for each in apps] == [snapshots[-1]] * 2
 
 
-def test_a_rollback_undoes_the_writes_of_a_container_that_starts_while_it_waits(site):
-    healthy, broken = group_with_snapshots(site)
-    site.docker("create", "--init", "--name=writer", f"--volume={healthy.name}:/data", "busybox",
-                "sh", "-c", "[ -e /ran ] || echo changed >/data/file; touch /ran; exec sleep 1d")  # fmt: skip
+def test_a_container_that_was_stopped_before_a_rollback_does_not_run_while_it_waits(site):
+    apps = healthy, broken = group_with_snapshots(site)
+    for each in apps:
+        site.docker("stop", each.container)
     with read_only_file(broken):
         healthy.refuses("restore", "-f", at="first")
         eventually(lambda: healthy.read() == "first", "the healthy volume is written")
-        # An engine that restarts does the same with a stopped container whose restart policy is `always`.
-        assert healthy.home.direct.call("POST", "/containers/writer/start").status == 204
-        eventually(lambda: state(healthy.home, "writer") == "exited", "the container is stopped")
+        # An engine that restarts does the same if the restart policy is `always`.
+        for each in apps:
+            assert each.home.direct.call("POST", f"/containers/{each.container}/start").status == 204
+        eventually(lambda: not any(each.runs_on() for each in apps), "the containers are stopped again", 120)
 
-    eventually(lambda: state(healthy.home, "writer") == "running", "the container runs again")
-    assert (healthy.read(), broken.read()) == ("first", "first")
+    for each in apps:
+        each.awaits(lambda status: status["State"] == "ready", "the end of the rollback", 120)
+    assert [(each.read(), each.runs_on()) for each in apps] == [("first", [])] * 2
 
 
 def test_a_group_with_a_node_that_is_down_is_not_touched(site):
