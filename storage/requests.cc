@@ -368,15 +368,10 @@ base::Task<> Requests::forget(std::string name, std::string reference, bool with
   co_await listSnapshots(site_, volume, Places::nodes, all, warnings);
   if (!warnings.empty()) throw base::ApiError(503, warnings.front());
   const Snapshot* snapshot = findSnapshot(all, reference);
-  const std::string same = snapshot ? snapshot->id : reference;
-  for (const auto& [id, each] : site_.volumes.all()) {
-    if (!each.removed && each.restore && each.restore->phase != Restore::Phase::done &&
-        each.restore->source == volume.id && each.restore->snapshot == same)
-      throw base::ApiError(
-          409, "the unfinished restore of volume " + each.name + " needs snapshot " + reference);
-  }
+  if (snapshot) refuseSnapshotInUse(site_, volume, snapshot->id);
   bool hadBackup = false;
   try {
+    const std::string same = snapshot ? snapshot->id : reference;
     if (withBackups) hadBackup = co_await operations_.backups.forget(volume, same);
     const SnapshotList chosen = snapshot ? SnapshotList{*snapshot} : SnapshotList();
     co_await forgetSnapshots(site_, volume.id, chosen);

@@ -204,6 +204,7 @@ base::Task<bool> Backups::forget(Volume volume, std::string reference) {
   if (!warnings.empty()) throw base::ApiError(503, warnings.front());
   const Snapshot* backup = findSnapshot(all, reference);
   if (!backup) co_return false;
+  refuseSnapshotInUse(site_, volume, backup->id);
   std::multimap<std::string, std::string> places(backup->onTargets.begin(),
                                                  backup->onTargets.end());
   places.insert(backup->damagedOn.begin(), backup->damagedOn.end());

@@ -132,6 +132,15 @@ base::Task<SnapshotList> expiredIn(Site& site, Volume volume, Places places, Sna
   co_return expiredSnapshots(all, retentions, manualSince);
 }
 
+void refuseSnapshotInUse(const Site& site, const Volume& volume, const std::string& snapshotId) {
+  for (const auto& [id, each] : site.volumes.all()) {
+    if (!each.removed && each.restore && each.restore->phase != Restore::Phase::done &&
+        each.restore->source == volume.id && each.restore->snapshot == snapshotId)
+      throw base::ApiError(
+          409, "the unfinished restore of volume " + each.name + " needs snapshot " + snapshotId);
+  }
+}
+
 base::Task<> forgetSnapshots(Site& site, std::string volumeId, SnapshotList snapshots) {
   std::map<std::string, Arguments> byNode;
   for (const Snapshot& each : snapshots) {

@@ -21,6 +21,8 @@ base::Task<std::vector<std::string>> markPartial(Site& site, Volume volume, Plac
                                                  SnapshotList& all, bool assumesWorst = false);
 // Returns those of `all` that neither its policy keeps, nor that of another volume of its group.
 base::Task<SnapshotList> expiredIn(Site& site, Volume volume, Places places, SnapshotList all);
+// Throws base::ApiError if an unfinished restore reads that snapshot of the volume.
+void refuseSnapshotInUse(const Site& site, const Volume& volume, const std::string& snapshotId);
 // Removes them from every node that has them.
 base::Task<> forgetSnapshots(Site& site, std::string volumeId, SnapshotList snapshots);
 

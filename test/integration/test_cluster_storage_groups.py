@@ -222,6 +222,19 @@ def test_a_container_that_was_stopped_before_a_rollback_does_not_run_while_it_wa
     assert [(each.read(), each.runs_on()) for each in apps] == [("first", [])] * 2
 
 
+def test_a_backup_that_a_failed_rollback_needs_is_not_forgotten(site, tmp_path):
+    app = site.app({"backup.target": Directory(site.lab, tmp_path).add(site), "backup.schedule": "off"})
+    app.write("first")
+    app.snapshot("--backup", "--name=first")
+    app.do("forget", "-f", at="first")
+    app.write("current")
+    with read_only_file(app):
+        assert "the containers stay stopped" in app.refuses("restore", "-f", at="first")
+        assert "unfinished restore" in app.refuses("forget", "-f", "--backups", at="first")
+    app.await_running(app.home)
+    assert app.read() == "first"
+
+
 def test_a_group_with_a_node_that_is_down_is_not_touched(site):
     client, server = across_nodes(site, {})
     id, home = client.snapshot(), server.home
