@@ -270,6 +270,9 @@ base::Task<> Restores::resumeLocked(std::string id, Progress progress) {
     const bool awaits = co_await awaitsOthers(site_.volumes.get(id));
     if (awaits) co_return;
   }
+  // The engine may still be stopping a container, and would end it after its start.
+  if (!isCommitted && restore.phase == Restore::Phase::stopping)
+    co_await errorOf(stopFollowers(site_, restore.containers));
   // The host may have lost its disk while the containers were stopped.
   if (!isCommitted) co_await errorOf(discardResult(checkHome(site_, id)));
   const std::vector<std::string> ids{id};

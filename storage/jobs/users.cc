@@ -229,7 +229,7 @@ std::vector<std::string> stoppableUsersHere(const Site& site, const std::string&
   return ids;
 }
 
-base::Task<> stopUsers(Site& site, std::vector<Volume> volumes, std::vector<Follower> containers) {
+base::Task<> stopFollowers(Site& site, std::vector<Follower> containers) {
   for (auto each = containers.rbegin(); each != containers.rend(); ++each) {
     const catalog::ContainerIndex::Entry* entry = site.context.index.find(each->id).entry;
     if (!entry || !each->ran) continue;
@@ -238,6 +238,10 @@ base::Task<> stopUsers(Site& site, std::vector<Volume> volumes, std::vector<Foll
         co_await site.context.nodeClient.stop(std::move(node), each->id);
     if (reply.status != 404) requireDone(reply, "stop a container");
   }
+}
+
+base::Task<> stopUsers(Site& site, std::vector<Volume> volumes, std::vector<Follower> containers) {
+  co_await stopFollowers(site, containers);
   for (const base::Time until = site.context.loop.now() + tasksStopWithin;;) {
     const std::vector<User> users = co_await usersOf(site, volumes);
     const auto active = std::ranges::find_if(users, &User::isActive);

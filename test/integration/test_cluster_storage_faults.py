@@ -103,16 +103,18 @@ def test_the_container_resumes_when_the_worker_fails_during_a_pause(site, fault)
     assert tree(directory(app.replica, app.worker) / "volume") == tree(app.path)
 
 
-def test_a_rollback_that_is_killed_leaves_no_copy_of_the_snapshot(site):
-    app = site.app(REPLICATED, "--stop-timeout=15", script="trap '' TERM; sleep 1d")
+def test_a_rollback_that_is_killed_restarts_the_container_and_leaves_no_copy(site):
+    script = "trap 'touch /data/stopping' TERM; echo start >>/data/starts; while true; do sleep 1; done"
+    app = site.app(REPLICATED, "--stop-timeout=15", script=script)
     app.write("first")
     app.snapshot()
     home, staging = app.home, directory(app.replica, app.worker) / "staging"
     app.do("restore", "-f", "--detach")
-    app.awaits(lambda status: status["State"] == "restoring", "the container is being stopped")
+    eventually((app.path / "stopping").exists, "the container is being stopped")
     site.kill(home)
     assert list(staging.rglob("file"))
     home.start()
+    eventually(lambda: app.read("starts") == "start\n" * 2, "the container starts again")
     eventually(lambda: not list(staging.rglob("file")), "the copy is removed")
 
 
