@@ -270,13 +270,22 @@ base::Task<> Restores::resumeLocked(std::string id, Progress progress) {
     const bool awaits = co_await awaitsOthers(site_.volumes.get(id));
     if (awaits) co_return;
   }
-  // The engine may still be stopping a container, and would end it after its start.
-  if (!isCommitted && restore.phase == Restore::Phase::stopping)
-    co_await errorOf(stopFollowers(site_, restore.containers));
+  // The phase does not tell, because the node that aborts a group ends its first volume's restore.
+  // A record without an ID only starts the containers of a volume that was lost.
+  const bool isAborted = !isCommitted && !restore.isWritten && !restore.id.empty();
+  if (isAborted) co_await finishStops(id, restore.containers);
   // The host may have lost its disk while the containers were stopped.
   if (!isCommitted) co_await errorOf(discardResult(checkHome(site_, id)));
   const std::vector<std::string> ids{id};
   co_await conclude(ids);
+}
+
+// The engine may still be stopping a container, and would end it after its start. The write proves
+// that this node has the quorum that it needs to start them again.
+base::Task<> Restores::finishStops(std::string id, std::vector<Follower> containers) {
+  std::function<void(Volume&, Restore&)> unchanged = [](Volume&, Restore&) {};
+  co_await edit(std::move(id), std::move(unchanged));
+  co_await errorOf(stopFollowers(site_, std::move(containers)));
 }
 
 base::Task<> Restores::writeAgain(Volume volume, Progress progress) {

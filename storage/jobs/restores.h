@@ -49,6 +49,7 @@ class Restores {
   base::Task<> resumeLocked(std::string id, Progress progress);
   // Whether another volume of its group is not written yet. Throws if one gets another snapshot.
   base::Task<bool> awaitsOthers(Volume volume);
+  base::Task<> finishStops(std::string id, std::vector<Follower> containers);
   base::Task<> writeAgain(Volume volume, Progress progress);
   base::Task<> restoreDirectly(Volume volume, RestoreSource source, Progress progress);
   base::Task<> edit(std::string id, std::function<void(Volume&, Restore&)> change);

@@ -235,6 +235,24 @@ def test_a_backup_that_a_failed_rollback_needs_is_not_forgotten(site, tmp_path):
     assert app.read() == "first"
 
 
+@pytest.mark.parametrize("slow_index", [0, 1], ids=["first", "second"])
+def test_a_container_runs_again_after_a_rollback_is_cancelled_during_its_stop(site, slow_index):
+    script = ("trap '[ -e /slow ] || exit; touch /data/stopping' TERM; echo start >>/data/starts; "
+              "while true; do sleep 1; done")  # fmt: skip
+    policy = {"snapshot.group": site.name("shop"), **REPLICATED}
+    apps = [site.app(policy, "--stop-timeout=15", script=script, on=each) for each in site.nodes[1:]]
+    apps[0].awaits(lambda status: apps[1].name in status["Group"], "the group")
+    apps[0].snapshot()
+    slow = sorted(apps, key=lambda each: each.status()["ID"])[slow_index]
+    slow.exec("touch", "/slow")
+    job = slow.do("restore", "-f", "--detach").strip()
+    eventually((slow.path / "stopping").exists, "the container is being stopped")
+    site.drover("job", "cancel", job)
+    eventually(lambda: slow.read("starts") == "start\n" * 2, "the container starts again")
+    for each in apps:
+        each.await_running(each.home)
+
+
 def test_a_group_with_a_node_that_is_down_is_not_touched(site):
     client, server = across_nodes(site, {})
     id, home = client.snapshot(), server.home
