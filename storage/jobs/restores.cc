@@ -199,20 +199,19 @@ base::Task<bool> Restores::awaitsOthers(Volume volume) {
   }
 
   // Their writes are kept, because this node may not know yet that the group has started again.
-  const auto isRunning = [this](const Follower& each) {
-    const catalog::ContainerIndex::Entry* entry = site_.context.index.find(each.id).entry;
-    return entry && entry->second.running;
-  };
-  std::string error;
-  const std::vector<Volume> alone{volume};
   const std::vector<Follower> containers = containersToStop(site_, volume);
-  if (const auto running = std::ranges::find_if(containers, isRunning);
-      running != containers.end()) {
+  bool isAnyRunning = false;
+  for (const Follower& each : containers) {
+    const catalog::ContainerIndex::Entry* entry = site_.context.index.find(each.id).entry;
+    if (!entry || !entry->second.running) continue;
+    isAnyRunning = true;
     site_.context.log.warn(
         "a container may have changed a restored volume before its group was restored",
-        {{"volume", volume.name}, {"container", running->id}});
-    error = co_await errorOf(stopUsers(site_, alone, containers));
+        {{"volume", volume.name}, {"container", each.id}});
   }
+  std::string error;
+  const std::vector<Volume> alone{volume};
+  if (isAnyRunning) error = co_await errorOf(stopUsers(site_, alone, containers));
   if (!mixed.empty()) throw std::runtime_error(error.empty() ? mixed : mixed + "; " + error);
   if (!error.empty()) throw std::runtime_error(error);
   co_return true;
