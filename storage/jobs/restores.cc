@@ -24,6 +24,12 @@ base::Task<> clearStaging(Site& site, std::string node, std::string id) {
   co_await runProgram(worker, words("clear", "path=" + stagingPathOf(id)));
 }
 
+base::Task<> requireEngine(Site& site) {
+  const catalog::NodeReply reply =
+      co_await site.context.nodeClient.get(catalog::NodeClient::here(), "/_ping");
+  requireDone(reply, "reach the engine");
+}
+
 Volume sourceVolumeOf(const Site& site, const Restore& restore) {
   if (restore.target.empty()) return site.volumes.get(restore.source);
   Volume foreign;
@@ -233,6 +239,12 @@ base::Task<> Restores::conclude(std::vector<std::string> ids) {
                       std::back_inserter(containers));
   }
   const std::string error = co_await errorOf(startFollowers(site_, std::move(containers)));
+  if (!error.empty()) {
+    const std::string outage = co_await errorOf(requireEngine(site_));
+    // The records remain, so resume() repeats the start.
+    if (!outage.empty())
+      throw std::runtime_error(error + "; drover starts it when the engine responds");
+  }
   const Directory::Change clear = [](Volume& each) {
     return std::exchange(each.restore, {}).has_value();
   };
@@ -282,6 +294,7 @@ base::Task<> Restores::resumeLocked(std::string id, Progress progress) {
 // The engine may still be stopping a container, and would end it after its start. The write proves
 // that this node has the quorum that it needs to start them again.
 base::Task<> Restores::finishStops(std::string id, std::vector<Follower> containers) {
+  co_await requireEngine(site_);
   std::function<void(Volume&, Restore&)> unchanged = [](Volume&, Restore&) {};
   co_await edit(std::move(id), std::move(unchanged));
   co_await errorOf(stopFollowers(site_, std::move(containers)));

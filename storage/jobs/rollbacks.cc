@@ -171,7 +171,10 @@ base::Task<> Rollbacks::runPart(Job& job, Party& party, std::string request) {
   if (error.empty())
     error = co_await errorOf(party.inTurn(site_.locks.acquireInto(files, captureLock, part.ids)));
   if (error.empty()) error = co_await errorOf(replace(part));
-  if (!error.empty() && part.isBegun) co_await errorOf(undo(part));
+  if (!error.empty() && part.isBegun) {
+    const std::string later = co_await errorOf(undo(part));
+    if (!later.empty()) error += "; " + later;
+  }
   for (const Restores::Staged& each : part.staged) co_await errorOf(restores_.discard(each));
   if (!error.empty()) throw std::runtime_error(error);
 }

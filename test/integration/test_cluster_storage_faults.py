@@ -2,6 +2,7 @@
 
 import os
 import random
+import signal
 import subprocess
 import time
 
@@ -116,6 +117,22 @@ def test_a_rollback_that_is_killed_restarts_the_container_and_leaves_no_copy(sit
     home.start()
     eventually(lambda: app.read("starts") == "start\n" * 2, "the container starts again")
     eventually(lambda: not list(staging.rglob("file")), "the copy is removed")
+
+
+def test_the_container_runs_again_if_the_engine_dies_while_a_rollback_stops_it(site):
+    script = "trap 'touch /data/stopping' TERM; while true; do sleep 1; done"
+    app = site.app(REPLICATED, "--stop-timeout=60", script=script)
+    app.snapshot()
+    home, stopping = app.home, app.path / "stopping"
+    job = app.do("restore", "-f", "--detach").strip()
+    eventually(stopping.exists, "the container is being stopped")
+    site.broken = True
+    home.host.stop(signal.SIGKILL)
+    try:
+        assert "drover starts it when the engine responds" in site.job(job)["Error"]
+    finally:
+        home.host.up()
+    eventually(lambda: state(home, app.container) == "running", "the container runs again", 120)
 
 
 def test_a_pause_that_runs_over_commits_nothing(site):
