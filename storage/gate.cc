@@ -3,7 +3,6 @@
 #include "base/url.h"
 #include "storage/jobs/groups.h"
 #include "storage/jobs/home_check.h"
-#include "storage/jobs/restores.h"
 #include "storage/model/loss.h"
 
 namespace storage {

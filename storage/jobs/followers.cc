@@ -75,6 +75,17 @@ base::Task<std::string> restartNetworkUsers(Site& site, std::vector<std::string>
 
 }  // namespace
 
+base::Task<> stopFollowers(Site& site, std::vector<Follower> containers) {
+  for (auto each = containers.rbegin(); each != containers.rend(); ++each) {
+    const catalog::ContainerIndex::Entry* entry = site.context.index.find(each->id).entry;
+    if (!entry || !each->ran) continue;
+    cluster::Node node = site.peers.reachable(std::string(entry->second.owner.text()));
+    const catalog::NodeReply reply =
+        co_await site.context.nodeClient.stop(std::move(node), each->id);
+    if (reply.status != 404) requireDone(reply, "stop a container");
+  }
+}
+
 // A container cannot start before one whose namespaces it uses, so those that fail get another turn
 // for as long as others have started.
 base::Task<> startFollowers(Site& site, std::vector<Follower> containers) {

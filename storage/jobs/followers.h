@@ -1,6 +1,6 @@
 #pragma once
 
-// Starts the containers that a snapshot, a restore or a move has stopped.
+// Stops containers for a snapshot, a restore or a move, and starts them again.
 
 #include <vector>
 
@@ -8,6 +8,8 @@
 
 namespace storage {
 
+// Stops those that ran, the last one first.
+base::Task<> stopFollowers(Site& site, std::vector<Follower> containers);
 // Starts those that ran and still exist, and restarts the containers that use their network.
 base::Task<> startFollowers(Site& site, std::vector<Follower> containers);
 

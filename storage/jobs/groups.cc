@@ -6,6 +6,7 @@
 #include "cluster/catalog/volume_record.h"
 #include "docker/mount_source.h"
 #include "storage/jobs/label_sources.h"
+#include "storage/model/plan.h"
 #include "workloads/volumes/volume_conflicts.h"
 
 namespace storage {
@@ -209,6 +210,16 @@ std::vector<std::string> volumesLeftOut(const Site& site, const Volume& volume) 
                           name + ", which has no storage policy and is not in the snapshot");
   }
   return sentences;
+}
+
+std::vector<const Volume*> awaitedByRestore(const Site& site, const Volume& volume) {
+  std::vector<const Volume*> awaited;
+  if (!volume.restore) return awaited;
+  for (const std::string& id : volume.restore->volumes) {
+    const Volume* other = site.volumes.find(id);
+    if (other && restorePeerOf(volume, *other) != RestorePeer::ready) awaited.push_back(other);
+  }
+  return awaited;
 }
 
 base::Task<> warnOfCoveredDirectories(Site& site, std::vector<Volume> volumes) {

@@ -33,6 +33,9 @@ std::vector<Volume> snapshotGroupOf(const Site& site, const Volume& volume);
 // Returns a sentence for each volume that its writers also write to, and that has no policy.
 std::vector<std::string> volumesLeftOut(const Site& site, const Volume& volume);
 
+// Returns the volumes of its restore's group that are not written yet, or get another snapshot.
+std::vector<const Volume*> awaitedByRestore(const Site& site, const Volume& volume);
+
 // Warns in their status of directories that an anonymous volume covers, as an image's VOLUME does.
 base::Task<> warnOfCoveredDirectories(Site& site, std::vector<Volume> volumes);
 

@@ -3,6 +3,7 @@
 #include "storage/jobs/adoption.h"
 #include "storage/jobs/bound_directory.h"
 #include "storage/jobs/followers.h"
+#include "storage/jobs/groups.h"
 #include "storage/jobs/home_check.h"
 #include "storage/jobs/host_paths.h"
 #include "storage/jobs/users.h"
@@ -70,16 +71,6 @@ std::vector<Follower> containersToStop(const Site& site, const Volume& volume) {
 }
 
 }  // namespace
-
-std::vector<const Volume*> awaitedByRestore(const Site& site, const Volume& volume) {
-  std::vector<const Volume*> awaited;
-  if (!volume.restore) return awaited;
-  for (const std::string& id : volume.restore->volumes) {
-    const Volume* other = site.volumes.find(id);
-    if (other && restorePeerOf(volume, *other) != RestorePeer::ready) awaited.push_back(other);
-  }
-  return awaited;
-}
 
 base::Task<Restores::Staged> Restores::stage(std::string id, RestoreSource source,
                                              Progress progress) {

@@ -10,9 +10,6 @@
 
 namespace storage {
 
-// Returns the volumes of its restore's group that are not written yet, or get another snapshot.
-std::vector<const Volume*> awaitedByRestore(const Site& site, const Volume& volume);
-
 class Restores {
  public:
   explicit Restores(Site& site) : site_(site) {}

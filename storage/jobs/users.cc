@@ -8,6 +8,7 @@
 #include "docker/internal_objects.h"
 #include "docker/mount_source.h"
 #include "labels/decode.h"
+#include "storage/jobs/followers.h"
 #include "storage/jobs/groups.h"
 #include "workloads/orchestrator/model/container_labels.h"
 #include "workloads/volumes/volume_conflicts.h"
@@ -227,17 +228,6 @@ std::vector<std::string> stoppableUsersHere(const Site& site, const std::string&
     if (spec && !spec->removesItself()) ids.push_back(entry->first);
   }
   return ids;
-}
-
-base::Task<> stopFollowers(Site& site, std::vector<Follower> containers) {
-  for (auto each = containers.rbegin(); each != containers.rend(); ++each) {
-    const catalog::ContainerIndex::Entry* entry = site.context.index.find(each->id).entry;
-    if (!entry || !each->ran) continue;
-    cluster::Node node = site.peers.reachable(std::string(entry->second.owner.text()));
-    const catalog::NodeReply reply =
-        co_await site.context.nodeClient.stop(std::move(node), each->id);
-    if (reply.status != 404) requireDone(reply, "stop a container");
-  }
 }
 
 base::Task<> stopUsers(Site& site, std::vector<Volume> volumes, std::vector<Follower> containers) {

@@ -69,10 +69,8 @@ std::vector<std::string> idsOf(const std::vector<Volume>& volumes);
 // By the records: the IDs of the containers that run with the volume on this node, except tasks and
 // those that a stop would remove.
 std::vector<std::string> stoppableUsersHere(const Site& site, const std::string& name);
-// Stops those that ran, the last one first.
-base::Task<> stopFollowers(Site& site, std::vector<Follower> containers);
-// The same, and then waits until nothing uses the volumes. Tasks are stopped by their service,
-// because the volumes are held.
+// Stops the containers that ran, and then waits until nothing uses the volumes. Tasks are stopped
+// by their service, because the volumes are held.
 base::Task<> stopUsers(Site& site, std::vector<Volume> volumes, std::vector<Follower> containers);
 // Throws base::ApiError if stopping one of them would remove it, as with --rm.
 base::Task<> requireRestartable(Site& site, std::vector<User> users);
