@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "base/json.h"
+#include "storage/worker/waiting.h"
 
 namespace storage {
 namespace {
@@ -73,7 +74,46 @@ base::Task<std::string> restartNetworkUsers(Site& site, std::vector<std::string>
   co_return error;
 }
 
+struct Starts {
+  std::vector<Follower> pending;
+  std::vector<std::string> started = {};
+  std::string error = {};  // of the first pending container
+};
+
+// A container cannot start before one whose namespaces it uses, so those that fail get another turn
+// for as long as others have started.
+base::Task<> startInRounds(Site& site, Starts& starts) {
+  for (bool hasProgressed = true; hasProgressed && !starts.pending.empty();) {
+    const std::vector<Follower> round = std::exchange(starts.pending, {});
+    const size_t before = starts.started.size();
+    starts.error.clear();
+    for (const Follower& each : round) {
+      const std::optional<cluster::Node> node = ownerOf(site, each.id);
+      if (!each.ran || !node) continue;
+      const catalog::NodeReply reply = co_await startPatiently(site, *node, each.id);
+      if (reply.status == 204) starts.started.push_back(each.id);
+      if (reply.done || reply.status == 404) continue;
+      starts.pending.push_back(each);
+      if (starts.error.empty())
+        starts.error = "cannot start container " + each.id.substr(0, 12) + ": " + reply.why();
+    }
+    hasProgressed = starts.started.size() > before;
+  }
+}
+
+// Returns the first error.
+base::Task<std::string> finishStarts(Site& site, Starts starts) {
+  const std::string later = co_await restartNetworkUsers(site, std::move(starts.started));
+  co_return starts.error.empty() ? later : starts.error;
+}
+
 }  // namespace
+
+base::Task<> requireEngine(Site& site) {
+  const catalog::NodeReply reply =
+      co_await site.context.nodeClient.get(catalog::NodeClient::here(), "/_ping");
+  if (!reply.done) throw base::ApiError(503, "cannot reach the engine: " + reply.why());
+}
 
 base::Task<> stopFollowers(Site& site, std::vector<Follower> containers) {
   for (auto each = containers.rbegin(); each != containers.rend(); ++each) {
@@ -86,29 +126,26 @@ base::Task<> stopFollowers(Site& site, std::vector<Follower> containers) {
   }
 }
 
-// A container cannot start before one whose namespaces it uses, so those that fail get another turn
-// for as long as others have started.
 base::Task<> startFollowers(Site& site, std::vector<Follower> containers) {
-  std::vector<std::string> started;
-  std::string error;
-  for (bool hasProgressed = true; hasProgressed && !containers.empty();) {
-    const std::vector<Follower> round = std::exchange(containers, {});
-    const size_t before = started.size();
-    error.clear();
-    for (const Follower& each : round) {
-      const std::optional<cluster::Node> node = ownerOf(site, each.id);
-      if (!each.ran || !node) continue;
-      const catalog::NodeReply reply = co_await startPatiently(site, *node, each.id);
-      if (reply.status == 204) started.push_back(each.id);
-      if (reply.done || reply.status == 404) continue;
-      containers.push_back(each);
-      if (error.empty())
-        error = "cannot start container " + each.id.substr(0, 12) + ": " + reply.why();
-    }
-    hasProgressed = started.size() > before;
+  Starts starts{.pending = std::move(containers)};
+  co_await startInRounds(site, starts);
+  const std::string error = co_await finishStarts(site, std::move(starts));
+  if (!error.empty()) throw std::runtime_error(error);
+}
+
+// The engine may have returned just after a start had failed, so a failure is final only if the
+// engine has responded both before and after it.
+base::Task<std::string> startFollowersOrPostpone(Site& site, std::vector<Follower> containers) {
+  Starts starts{.pending = std::move(containers)};
+  std::string outage;
+  for (int pass = 0; pass < 2 && outage.empty() && !starts.pending.empty(); pass++) {
+    co_await startInRounds(site, starts);
+    if (!starts.pending.empty()) outage = co_await errorOf(requireEngine(site));
   }
-  const std::string later = co_await restartNetworkUsers(site, std::move(started));
-  if (!error.empty() || !later.empty()) throw std::runtime_error(error.empty() ? later : error);
+  std::string error = co_await finishStarts(site, std::move(starts));
+  if (!outage.empty())
+    throw std::runtime_error(error + "; drover starts it when the engine responds");
+  co_return error;
 }
 
 }  // namespace storage

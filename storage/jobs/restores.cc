@@ -25,12 +25,6 @@ base::Task<> clearStaging(Site& site, std::string node, std::string id) {
   co_await runProgram(worker, words("clear", "path=" + stagingPathOf(id)));
 }
 
-base::Task<> requireEngine(Site& site) {
-  const catalog::NodeReply reply =
-      co_await site.context.nodeClient.get(catalog::NodeClient::here(), "/_ping");
-  requireDone(reply, "reach the engine");
-}
-
 Volume sourceVolumeOf(const Site& site, const Restore& restore) {
   if (restore.target.empty()) return site.volumes.get(restore.source);
   Volume foreign;
@@ -229,13 +223,7 @@ base::Task<> Restores::conclude(std::vector<std::string> ids) {
     std::ranges::copy(site_.volumes.get(id).restore.value_or(Restore()).containers,
                       std::back_inserter(containers));
   }
-  const std::string error = co_await errorOf(startFollowers(site_, std::move(containers)));
-  if (!error.empty()) {
-    const std::string outage = co_await errorOf(requireEngine(site_));
-    // The records remain, so resume() repeats the start.
-    if (!outage.empty())
-      throw std::runtime_error(error + "; drover starts it when the engine responds");
-  }
+  const std::string error = co_await startFollowersOrPostpone(site_, std::move(containers));
   const Directory::Change clear = [](Volume& each) {
     return std::exchange(each.restore, {}).has_value();
   };

@@ -31,7 +31,7 @@ namespace {
 constexpr unsigned hungAfter = 600;
 
 struct Options {
-  bool isVerbose = false, hasTwoRestores = false;
+  bool isVerbose = false, hasTwoRestores = false, hasFailedStarts = false;
 };
 
 // Writes the counts to `output`, one on each line.
@@ -43,6 +43,8 @@ bool runSeed(uint64_t seed, Options options, int output) {
     Scenario scenario(world);
     if (options.hasTwoRestores) {
       scenario.runTwoRestores();
+    } else if (options.hasFailedStarts) {
+      scenario.runFailedStarts();
     } else {
       scenario.run();
     }
@@ -71,8 +73,9 @@ bool runSeedInChild(uint64_t seed, Options options, Counts& counts) {
   int status = 1;
   ::waitpid(child, &status, 0);
   if (status != 0)
-    std::printf("replay: drover-storage-faults %llu --verbose%s\n", 0ULL + seed,
-                options.hasTwoRestores ? " --two-restores" : "");
+    std::printf("replay: drover-storage-faults %llu --verbose%s%s\n", 0ULL + seed,
+                options.hasTwoRestores ? " --two-restores" : "",
+                options.hasFailedStarts ? " --failed-starts" : "");
   std::fseek(output.get(), 0, SEEK_SET);
   std::array<char, 64> name{};
   for (unsigned long long count = 0;
@@ -98,7 +101,8 @@ int main(int count, char** arguments) {
   using namespace storage_faults;
   std::vector<std::string> words(arguments + 1, arguments + count);
   const Options options{.isVerbose = std::erase(words, "--verbose") > 0,
-                        .hasTwoRestores = std::erase(words, "--two-restores") > 0};
+                        .hasTwoRestores = std::erase(words, "--two-restores") > 0,
+                        .hasFailedStarts = std::erase(words, "--failed-starts") > 0};
   const bool requiresAll = std::erase(words, "--require-all") > 0;
   unsigned long long first = 0, last = 0;
   const int numbers =
@@ -108,10 +112,11 @@ int main(int count, char** arguments) {
   if (numbers < 1 || first > last) {
     std::fprintf(
         stderr,
-        "usage: drover-storage-faults SEED[..SEED] [--verbose] [--require-all] [--two-restores]\n"
+        "usage: drover-storage-faults SEED[..SEED] [--verbose] [--require-all] [--two-restores | "
+        "--failed-starts]\n"
         "With --require-all, the seeds must include a move, a failover, a rollback and a "
         "lost disk.\nWith --two-restores, a restore of a group fails to replace an unfinished "
-        "one.\n");
+        "one.\nWith --failed-starts, the first starts after a rollback fail.\n");
     return 2;
   }
 

@@ -58,6 +58,24 @@ void Scenario::runTwoRestores() {
   }
 }
 
+void Scenario::runFailedStarts() {
+  // With a restart policy, another controller would start the container.
+  restartPolicy_ = "no";
+  deploy();
+  const std::string snapshot = checkSnapshots(applications_.front()).at(0);
+  const std::string home = world_.ledger.hostOf("db");
+  const std::string start =
+      "POST /containers/" + hosts_.named(home).engine.container("app").id + "/start";
+
+  // The engine recovers just after the last of the immediate retries.
+  int failures = 0;
+  world_.isBroken = [&](const auto&, const auto& what) { return what == start && ++failures <= 3; };
+  restoreGroup(snapshot);
+  world_.isBroken = nullptr;
+  if (failures < 3) throw std::runtime_error("the rollback does not try to start the container");
+  recover();
+}
+
 base::Task<> Scenario::tick() {
   for (;;) {
     co_await base::sleepFor(world_.loop, seconds(1));

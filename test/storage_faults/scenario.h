@@ -19,6 +19,8 @@ class Scenario {
   void run();
   // Runs a fixed sequence instead, in which restores of a group replace unfinished ones.
   void runTwoRestores();
+  // Runs a rollback instead, whose first attempts to start the container fail.
+  void runFailedStarts();
 
  private:
   struct Application {
