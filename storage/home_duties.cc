@@ -120,7 +120,10 @@ bool HomeDuties::continueOperation(const Volume& volume) {
   if (volume.handover && volume.handover->phase == Handover::Phase::committed) {
     run(volume, "promotion", operations_.arrivals.arrive(volume.id), seconds(1));
   } else if (volume.handover && !isBusy) {
-    chores_.run("roll back " + volume.name, operations_.moves.rollBack(volume.id));
+    auto report = [this, id = volume.id](const std::string& error) {
+      site_.reports.setError(id, "move", error);
+    };
+    chores_.run("roll back " + volume.name, operations_.moves.rollBack(volume.id), report);
   } else if (volume.restore && !isBusy && !site_.volumes.handoverOf(volume)) {
     run(volume, "restore", operations_.restores.resume(volume.id, nullptr), seconds(4));
   }

@@ -242,7 +242,7 @@ base::Task<std::string> Arrivals::bringContainers(std::vector<Follower>& contain
     }
   }
   if (!error.empty()) co_return error;
-  error = co_await errorOf(startFollowers(site_, unstarted));
+  error = co_await startFollowersOrPostpone(site_, unstarted);
   if (cause != Handover::Cause::move || !error.empty() ||
       std::ranges::none_of(containers, &Follower::ran))
     co_return error;

@@ -142,8 +142,11 @@ base::Task<> Moves::move(std::string name, std::string to, Progress progress,
     }
   }
   if (progress) progress("Stopping the containers for the last pass");
-  const std::string error = co_await errorOf(switchOver(round, volumes, handover));
-  if (!error.empty()) co_await errorOf(rollBackLocked(leadId));
+  std::string error = co_await errorOf(switchOver(round, volumes, handover));
+  if (!error.empty()) {
+    const std::string later = co_await errorOf(rollBackLocked(leadId));
+    if (!later.empty()) error += "; " + later;
+  }
   if (site_.volumes.get(leadId).home != to) throw std::runtime_error(error);
   lock.release();
   if (progress) progress("Starting the containers on node " + site_.peers.nameOf(to));
@@ -212,8 +215,16 @@ base::Task<> Moves::switchOver(SyncRound& round, std::vector<Volume> volumes, Ha
   if (!isChanged) throw base::ApiError(409, "the volume has changed during the move");
 }
 
+// The engine may still be stopping a container, and would end it after its start. The write proves
+// that the move is not committed, and that this node has the quorum to start the containers again.
 base::Task<> Moves::rollBack(std::string leadId) {
   const base::KeyedLock::Guard lock = co_await site_.locks.acquire(captureLock, leadId);
+  const Directory::Change confirm = [this](Volume& lead) {
+    return lead.handover && lead.handover->phase == Handover::Phase::stopping && site_.isHome(lead);
+  };
+  const bool isStopping = co_await site_.volumes.update(leadId, confirm);
+  const Handover handover = site_.volumes.get(leadId).handover.value_or(Handover());
+  if (isStopping) co_await errorOf(stopFollowers(site_, handover.containers));
   co_await rollBackLocked(std::move(leadId));
 }
 
@@ -233,12 +244,12 @@ base::Task<> Moves::rollBackLocked(std::string leadId) {
     co_await errorOf(discardResult(checkHome(site_, id)));
     if (site_.volumes.get(id).loss) co_await site_.volumes.update(id, postpone);
   }
-  const std::string error = co_await errorOf(startFollowers(site_, containers));
+  const std::string error = co_await startFollowersOrPostpone(site_, containers);
   Directory::Change clear = [&](Volume& each) {
     return each.handover == lead.handover && std::exchange(each.handover, {});
   };
   co_await site_.volumes.update(leadId, std::move(clear));
-  if (!error.empty()) site_.reports.setError(leadId, "move", error);
+  if (!error.empty()) throw std::runtime_error(error);
 }
 
 }  // namespace storage

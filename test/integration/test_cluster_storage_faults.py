@@ -119,13 +119,21 @@ def test_a_rollback_that_is_killed_restarts_the_container_and_leaves_no_copy(sit
     eventually(lambda: not list(staging.rglob("file")), "the copy is removed")
 
 
-def test_the_container_runs_again_if_the_engine_dies_while_a_rollback_stops_it(site):
-    script = "trap 'touch /data/stopping' TERM; while true; do sleep 1; done"
-    app = site.app(REPLICATED, "--stop-timeout=60", script=script)
+def slow_to_stop(site, operation, seconds):
+    """Starts an operation on a container that ignores SIGTERM. Returns the application and the job during the stop."""
+    script = "trap 'touch /data/stopping' TERM; echo start >>/data/starts; while true; do sleep 1; done"
+    app = site.app(REPLICATED, f"--stop-timeout={seconds}", script=script)
     app.snapshot()
-    home, stopping = app.home, app.path / "stopping"
-    job = app.do("restore", "-f", "--detach").strip()
-    eventually(stopping.exists, "the container is being stopped")
+    command = {"rollback": ("restore", "-f"), "move": ("move", site.nodes[0].name)}[operation]
+    job = app.do(*command, "--detach").strip()
+    eventually((app.path / "stopping").exists, "the container is being stopped")
+    return app, job
+
+
+@pytest.mark.parametrize("operation", ["rollback", "move"])
+def test_the_container_runs_again_if_the_engine_dies_during_its_stop(site, operation):
+    app, job = slow_to_stop(site, operation, 60)
+    home = app.home
     site.broken = True
     home.host.stop(signal.SIGKILL)
     try:
@@ -133,6 +141,22 @@ def test_the_container_runs_again_if_the_engine_dies_while_a_rollback_stops_it(s
     finally:
         home.host.up()
     eventually(lambda: state(home, app.container) == "running", "the container runs again", 120)
+
+
+@pytest.mark.parametrize("operation", ["move"])
+@pytest.mark.parametrize("fault", ["cancelled", "killed"])
+def test_the_container_runs_again_if_an_operation_ends_during_its_stop(site, operation, fault):
+    app, job = slow_to_stop(site, operation, 15)
+    home = app.home
+    starts = app.path / "starts"
+    before = starts.read_text()
+    if fault == "cancelled":
+        site.drover("job", "cancel", job)
+    else:
+        site.kill(home)
+        home.start()
+    eventually(lambda: starts.read_text() == before + "start\n", "the container starts again")
+    app.await_running(home)
 
 
 def test_a_pause_that_runs_over_commits_nothing(site):
