@@ -14,6 +14,14 @@ namespace {
 constexpr int pauseAttempts = 4, tooLongAttempts = 2;
 constexpr const char* commandLock = "command";
 constexpr const char* stopMarkers = "stopped-";
+// A marker lists container IDs. This line precedes them until all of the stops have ended.
+constexpr std::string_view stoppingLine = "#stopping";
+
+std::string markerOf(const std::vector<Follower>& containers, bool isStopping) {
+  std::string text = isStopping ? std::string(stoppingLine) + "\n" : "";
+  for (const Follower& each : containers) text += each.id + "\n";
+  return text;
+}
 
 base::Task<> storeResult(base::Task<bool> task, bool& result) {
   result = co_await task;
@@ -183,19 +191,18 @@ base::Task<> Writers::whileStopped(Hold hold, Party& party) {
   const std::vector<User> writers = co_await writersOf(site_, volumes);
   co_await requireRestartable(site_, writers);
   std::vector<Follower> stopped;
-  std::string ids;
   for (const User& each : writers) {
     if (each.isTask() || each.state == "paused")
       throw std::runtime_error("io.drover.snapshot.consistency=stop cannot stop container " +
                                each.name + ", which is " + (each.isTask() ? "a task" : "paused"));
     stopped.push_back({each.id, true});
-    ids += each.id + "\n";
   }
-  co_await writeMarker(site_.context.loop, marker, ids);
+  co_await writeMarker(site_.context.loop, marker, markerOf(stopped, true));
   for (auto each = writers.rbegin(); each != writers.rend(); ++each) {
     const catalog::NodeReply reply = co_await site_.context.nodeClient.stop(each->node, each->id);
     requireDone(reply, "stop container " + each->name);
   }
+  co_await writeMarker(site_.context.loop, marker, markerOf(stopped, false));
   co_await captureTogether(hold, party);
   if (hold.beforeStart) co_await hold.beforeStart();
   allowStarts.now();
@@ -210,6 +217,12 @@ base::Task<> Writers::reconcile() {
     std::ifstream file(marker);
     std::vector<Follower> containers;
     for (std::string id; file >> id;) containers.push_back({id, true});
+    // The engine may still be stopping a container, and would end it after its start.
+    if (std::erase(containers, Follower{std::string(stoppingLine), true}) > 0) {
+      co_await requireEngine(site_);
+      co_await errorOf(stopFollowers(site_, containers));
+      co_await writeMarker(site_.context.loop, marker, markerOf(containers, false));
+    }
     co_await startFollowers(site_, std::move(containers));
     std::filesystem::remove(marker);
   }

@@ -124,8 +124,10 @@ def slow_to_stop(site, operation, seconds):
     script = "trap 'touch /data/stopping' TERM; echo start >>/data/starts; while true; do sleep 1; done"
     app = site.app(REPLICATED, f"--stop-timeout={seconds}", script=script)
     app.snapshot()
-    command = {"rollback": ("restore", "-f"), "move": ("move", site.nodes[0].name)}[operation]
-    job = app.do(*command, "--detach").strip()
+    if operation == "snapshot":
+        app.update({"snapshot.consistency": "stop"})
+    commands = {"rollback": ("restore", "-f"), "move": ("move", site.nodes[0].name), "snapshot": ("snapshot",)}
+    job = app.do(*commands[operation], "--detach").strip()
     eventually((app.path / "stopping").exists, "the container is being stopped")
     return app, job
 
@@ -143,7 +145,7 @@ def test_the_container_runs_again_if_the_engine_dies_during_its_stop(site, opera
     eventually(lambda: state(home, app.container) == "running", "the container runs again", 120)
 
 
-@pytest.mark.parametrize("operation", ["move"])
+@pytest.mark.parametrize("operation", ["move", "snapshot"])
 @pytest.mark.parametrize("fault", ["cancelled", "killed"])
 def test_the_container_runs_again_if_an_operation_ends_during_its_stop(site, operation, fault):
     app, job = slow_to_stop(site, operation, 15)
