@@ -65,6 +65,16 @@ bool hasPolicyLabels(const Volume& volume) {
   return !given.empty();
 }
 
+// Returns a volume whose unfinished restore reads that snapshot of `source`, or nullptr.
+const Volume* restoredFrom(const Site& site, const Volume& source, const std::string& snapshotId) {
+  for (const auto& [id, each] : site.volumes.all()) {
+    if (!each.removed && each.restore && each.restore->phase != Restore::Phase::done &&
+        each.restore->source == source.id && each.restore->snapshot == snapshotId)
+      return &each;
+  }
+  return nullptr;
+}
+
 }  // namespace
 
 base::Task<> listSnapshots(Site& site, Volume volume, Places places, SnapshotList& all,
@@ -124,21 +134,21 @@ base::Task<SnapshotList> expiredIn(Site& site, Volume volume, Places places, Sna
   // Labels that were lost by mistake may have kept more than the default does.
   if (std::ranges::none_of(group, hasPolicyLabels))
     std::erase_if(all, [](const Snapshot& each) { return each.name.empty(); });
-  if (volume.isDump())
-    co_return withoutLargerDumps(site, volume, places, all,
-                                 expiredSnapshots(all, retentions, manualSince));
-  if (expiredSnapshots(all, retentions, manualSince).empty()) co_return SnapshotList();
-  co_await markPartial(site, volume, places, all, true);
-  co_return expiredSnapshots(all, retentions, manualSince);
+  SnapshotList expired = expiredSnapshots(all, retentions, manualSince);
+  if (volume.isDump()) {
+    expired = withoutLargerDumps(site, volume, places, all, std::move(expired));
+  } else if (!expired.empty()) {
+    co_await markPartial(site, volume, places, all, true);
+    expired = expiredSnapshots(all, retentions, manualSince);
+  }
+  std::erase_if(expired, [&](const Snapshot& each) { return restoredFrom(site, volume, each.id); });
+  co_return expired;
 }
 
 void refuseSnapshotInUse(const Site& site, const Volume& volume, const std::string& snapshotId) {
-  for (const auto& [id, each] : site.volumes.all()) {
-    if (!each.removed && each.restore && each.restore->phase != Restore::Phase::done &&
-        each.restore->source == volume.id && each.restore->snapshot == snapshotId)
-      throw base::ApiError(
-          409, "the unfinished restore of volume " + each.name + " needs snapshot " + snapshotId);
-  }
+  if (const Volume* reader = restoredFrom(site, volume, snapshotId))
+    throw base::ApiError(
+        409, "the unfinished restore of volume " + reader->name + " needs snapshot " + snapshotId);
 }
 
 base::Task<> forgetSnapshots(Site& site, std::string volumeId, SnapshotList snapshots) {

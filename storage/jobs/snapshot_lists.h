@@ -19,7 +19,8 @@ base::Task<> listSnapshots(Site& site, Volume volume, Places places, SnapshotLis
 // warnings.
 base::Task<std::vector<std::string>> markPartial(Site& site, Volume volume, Places places,
                                                  SnapshotList& all, bool assumesWorst = false);
-// Returns those of `all` that neither its policy keeps, nor that of another volume of its group.
+// Returns those of `all` that neither its policy keeps, nor that of another volume of its group,
+// and that no unfinished restore reads.
 base::Task<SnapshotList> expiredIn(Site& site, Volume volume, Places places, SnapshotList all);
 // Throws base::ApiError if an unfinished restore reads that snapshot of the volume.
 void refuseSnapshotInUse(const Site& site, const Volume& volume, const std::string& snapshotId);

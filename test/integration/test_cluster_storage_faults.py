@@ -161,6 +161,24 @@ def test_the_container_runs_again_if_an_operation_ends_during_its_stop(site, ope
     app.await_running(home)
 
 
+def test_retention_keeps_the_snapshot_of_an_unfinished_restore(site):
+    app, copy = site.app(REPLICATED | {"snapshot.keep": "last=1"}), Volume(site, site.name("copy"))
+    (app.path / "large").write_bytes(noise(200))
+    app.write("first")
+    first = app.snapshot()
+    (node,) = site.others(app.home, app.replica)
+    app.do("restore", "--to", copy.name, "--node", node.name, "--detach")
+    copy.awaits(lambda status: status["State"] == "restoring", "the restore begins")
+    site.kill(node)
+    app.write("later")
+    app.snapshot()
+    last = app.snapshot()
+    eventually(lambda: app.ids() == [first, last], lambda: f"only the second snapshot expires: {app.ids()}")
+    node.start()
+    restored = directory(node, copy.name) / "file"
+    eventually(lambda: restored.exists() and restored.read_text() == "first", "the restore ends")
+
+
 def test_a_pause_that_runs_over_commits_nothing(site):
     # With a policy from the start, the first copy could succeed while the volume is still small.
     app = with_long_pauses(site, {}, megabytes=1000)
