@@ -189,7 +189,8 @@ base::Task<bool> Restores::awaitsOthers(Volume volume) {
       mixed = mixedRestoreMessage(volume, *other);
   }
 
-  // Their writes are kept, because this node may not know yet that the group has started again.
+  // The volume keeps what its containers have written since it was restored, because this node may
+  // not know yet that the group has started again.
   const std::vector<Follower> containers = containersToStop(site_, volume);
   bool isAnyRunning = false;
   for (const Follower& each : containers) {
@@ -260,8 +261,9 @@ base::Task<> Restores::resumeLocked(std::string id, Progress progress) {
     const bool awaits = co_await awaitsOthers(site_.volumes.get(id));
     if (awaits) co_return;
   }
-  // The phase does not tell, because the node that aborts a group ends its first volume's restore.
-  // A record without an ID only starts the containers of a volume that was lost.
+  // An aborted restore can be in any phase, because the node that aborts a group sets the phase of
+  // the first volume to `done`. A record without an ID only starts the containers of a volume that
+  // was lost.
   const bool isAborted = !isCommitted && !restore.isWritten && !restore.id.empty();
   if (isAborted) co_await finishStops(id, restore.containers);
   // The host may have lost its disk while the containers were stopped.
