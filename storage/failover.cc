@@ -92,8 +92,8 @@ void Failover::reconcile() {
   for (const auto& [id, volume] : site_.volumes.all()) {
     if (volume.removed || (!volume.policy.failsOver() && !volume.policy.isShared)) continue;
     const std::optional<cluster::Node> home = site_.peers.find(volume.home);
-    if (home && home->self && volume.loss && !volume.restore && !site_.volumes.handoverOf(volume) &&
-        leadership.hasQuorum()) {
+    if (home && home->self && home->complete && volume.loss && !volume.restore &&
+        !site_.volumes.handoverOf(volume) && leadership.hasQuorum()) {
       auto report = [this, id = id](const std::string& why) {
         site_.reports.setError(id, "failover", why);
       };
@@ -203,7 +203,7 @@ base::Task<> Failover::stopContainers(Volume volume) {
   for (const Volume& each : group) {
     if (each.loss) co_await stopUsersOfLost(site_, each.id);
   }
-  co_await site_.context.publisher.published();
+  co_await requireOwnRecords(site_);
   const std::vector<User> users = co_await usersOf(site_, group);
   const auto active = std::ranges::find_if(users, &User::isActive);
   if (active != users.end())

@@ -81,7 +81,7 @@ base::Task<> Moves::move(std::string name, std::string to, Progress progress,
                          std::optional<std::vector<Follower>> returning) {
   if (!site_.context.leadership.hasQuorum())
     throw base::ApiError(503, "a move needs a quorum; see \"docker node ls\"");
-  co_await site_.context.publisher.published();
+  co_await requireOwnRecords(site_);
   Volume first = site_.volumes.named(name) ? *site_.volumes.named(name) : Volume();
   if (first.loss) throw base::ApiError(409, lossMessage(first, first.loss->reason));
   first.name = name;

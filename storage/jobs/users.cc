@@ -288,6 +288,14 @@ void refuseUnboundTask(const Site& site, const catalog::ContainerIndex::Entry& u
                                   "to 0 first, or restore with --to");
 }
 
+base::Task<> requireOwnRecords(Site& site) {
+  co_await site.context.publisher.published();
+  const cluster::Node self = site.peers.reachable(site.peers.self());
+  if (!self.complete)
+    throw base::ApiError(
+        503, "node " + self.name + " has not listed its containers yet; try again in a moment");
+}
+
 Cargo cargoOf(const Site& site, const Volume& volume) {
   Cargo cargo{.volumes = {volume.name}, .containers = {}, .tasks = {}, .obstacle = {}};
   const std::optional<cluster::NodeId> home = cluster::NodeId::parse(volume.home);

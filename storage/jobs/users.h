@@ -96,6 +96,9 @@ struct Cargo {
   std::string obstacle;              // why it cannot leave, if so
   bool lacksSpec = false;            // the obstacle is only that a spec has not been published yet
 };
+// Waits for the records of this node's latest changes. Throws base::ApiError if droverd has not
+// recorded all of its containers since it started, because cargoOf() would leave them behind.
+base::Task<> requireOwnRecords(Site& site);
 // By the records, so it also works for a node that is down.
 Cargo cargoOf(const Site& site, const Volume& volume);
 // Returns why the containers cannot run on that node, or an empty string.
