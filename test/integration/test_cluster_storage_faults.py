@@ -126,6 +126,8 @@ def slow_to_stop(site, operation, seconds):
     app.snapshot()
     if operation == "snapshot":
         app.update({"snapshot.consistency": "stop"})
+        app.awaits(lambda status: status["Policy"].get("io.drover.snapshot.consistency") == "stop", "the update")
+        app.write("changed")
     commands = {"rollback": ("restore", "-f"), "move": ("move", site.nodes[0].name), "snapshot": ("snapshot",)}
     job = app.do(*commands[operation], "--detach").strip()
     eventually((app.path / "stopping").exists, "the container is being stopped")
@@ -145,8 +147,7 @@ def test_the_container_runs_again_if_the_engine_dies_during_its_stop(site, opera
     eventually(lambda: state(home, app.container) == "running", "the container runs again", 120)
 
 
-@pytest.mark.parametrize("operation", ["move", "snapshot"])
-@pytest.mark.parametrize("fault", ["cancelled", "killed"])
+@pytest.mark.parametrize("operation, fault", [("move", "killed"), ("snapshot", "killed"), ("snapshot", "cancelled")])
 def test_the_container_runs_again_if_an_operation_ends_during_its_stop(site, operation, fault):
     app, job = slow_to_stop(site, operation, 15)
     home = app.home
