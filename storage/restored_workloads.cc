@@ -166,7 +166,7 @@ base::Task<> RestoredWorkloads::restoreContainer(const rapidjson::Value& saved) 
                                 "mount that was not restored");
     co_return;
   }
-  const std::vector<Follower> created{{id, true}};
+  std::vector<Follower> created{{id, true}};
   co_await startFollowers(site_, created);
 }
 

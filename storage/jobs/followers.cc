@@ -126,9 +126,10 @@ base::Task<> stopFollowers(Site& site, std::vector<Follower> containers) {
   }
 }
 
-base::Task<> startFollowers(Site& site, std::vector<Follower> containers) {
-  Starts starts{.pending = std::move(containers)};
+base::Task<> startFollowers(Site& site, std::vector<Follower>& containers) {
+  Starts starts{.pending = containers};
   co_await startInRounds(site, starts);
+  containers = starts.pending;
   const std::string error = co_await finishStarts(site, std::move(starts));
   if (!error.empty()) throw std::runtime_error(error);
 }

@@ -10,6 +10,7 @@
 #include "labels/decode.h"
 #include "storage/jobs/followers.h"
 #include "storage/jobs/groups.h"
+#include "storage/jobs/stop_markers.h"
 #include "workloads/orchestrator/model/container_labels.h"
 #include "workloads/volumes/volume_conflicts.h"
 
@@ -118,7 +119,7 @@ void addToCargo(const Site& site, const catalog::ContainerIndex::Entry& entry, C
   } else {
     const bool isWanted =
         site.context.records.find(facts.owner, std::string(wantedRecords) + id) != nullptr;
-    cargo.containers.push_back({id, facts.running || isWanted});
+    cargo.containers.push_back({id, facts.running || isWanted || isStoppedBySnapshot(site, entry)});
     obstacle = whyContainerStays(site, entry);
     if (cargo.obstacle.empty()) cargo.lacksSpec = !specOf(site, entry);
   }

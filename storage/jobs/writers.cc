@@ -1,26 +1,34 @@
 #include "storage/jobs/writers.h"
 
-#include <filesystem>
-#include <fstream>
+#include <utility>
 
 #include "base/duration.h"
 #include "base/scope_guard.h"
 #include "storage/jobs/followers.h"
-#include "storage/worker/markers.h"
+#include "storage/jobs/stop_markers.h"
 
 namespace storage {
 namespace {
 
 constexpr int pauseAttempts = 4, tooLongAttempts = 2;
 constexpr const char* commandLock = "command";
-constexpr const char* stopMarkers = "stopped-";
-// A marker lists container IDs. This line precedes them until all of the stops have ended.
-constexpr std::string_view stoppingLine = "#stopping";
 
-std::string markerOf(const std::vector<Follower>& containers, bool isStopping) {
-  std::string text = isStopping ? std::string(stoppingLine) + "\n" : "";
-  for (const Follower& each : containers) text += each.id + "\n";
-  return text;
+// The marker keeps only the containers that have failed to start, for the next attempt.
+base::Task<> startMarked(Site& site, StopMarker marker) {
+  const std::string error = co_await errorOf(startFollowers(site, marker.containers));
+  co_await saveStopMarker(site, std::move(marker));
+  if (!error.empty()) throw std::runtime_error(error);
+}
+
+// The engine may still be stopping a container, and would end it after its start.
+base::Task<> resumeMarked(Site& site, StopMarker marker) {
+  co_await requireOwnRecords(site);
+  if (std::exchange(marker.isStopping, false)) {
+    co_await errorOf(stopFollowers(site, marker.containers));
+    co_await requireEngine(site);
+    co_await saveStopMarker(site, marker);
+  }
+  co_await startMarked(site, std::move(marker));
 }
 
 base::Task<> storeResult(base::Task<bool> task, bool& result) {
@@ -179,53 +187,44 @@ base::Task<> Writers::whileStopped(Hold hold, Party& party) {
     return each.policy.consistency != labels::Consistency::stop;
   });
   for (const Volume& each : volumes) stopping_.insert(each.name);
-  const std::string marker = newMarker(site_.directory, stopMarkers);
-  markers_.insert(marker);
+  StopMarker marker = newStopMarker(site_);
+  markers_.insert(marker.path);
   base::ScopeGuard allowStarts([&] {
     for (const Volume& each : volumes) stopping_.erase(stopping_.find(each.name));
   });
   base::ScopeGuard startLater([&] {
-    markers_.erase(marker);
+    markers_.erase(marker.path);
     controller_.wake();
   });
   const std::vector<User> writers = co_await writersOf(site_, volumes);
   co_await requireRestartable(site_, writers);
-  std::vector<Follower> stopped;
   for (const User& each : writers) {
     if (each.isTask() || each.state == "paused")
       throw std::runtime_error("io.drover.snapshot.consistency=stop cannot stop container " +
                                each.name + ", which is " + (each.isTask() ? "a task" : "paused"));
-    stopped.push_back({each.id, true});
+    marker.containers.push_back({each.id, true});
   }
-  co_await writeMarker(site_.context.loop, marker, markerOf(stopped, true));
+  co_await saveStopMarker(site_, marker);
   for (auto each = writers.rbegin(); each != writers.rend(); ++each) {
     const catalog::NodeReply reply = co_await site_.context.nodeClient.stop(each->node, each->id);
     requireDone(reply, "stop container " + each->name);
   }
-  co_await writeMarker(site_.context.loop, marker, markerOf(stopped, false));
+  marker.isStopping = false;
+  co_await saveStopMarker(site_, marker);
   co_await captureTogether(hold, party);
   if (hold.beforeStart) co_await hold.beforeStart();
   allowStarts.now();
-  co_await startFollowers(site_, std::move(stopped));
-  std::filesystem::remove(marker);
+  co_await startMarked(site_, marker);
 }
 
 // Finishes what a cancelled snapshot or an earlier process has left.
 base::Task<> Writers::reconcile() {
-  const std::vector<std::string> markers = leftMarkers(site_.directory, stopMarkers, markers_);
-  for (const std::string& marker : markers) {
-    std::ifstream file(marker);
-    std::vector<Follower> containers;
-    for (std::string id; file >> id;) containers.push_back({id, true});
-    // The engine may still be stopping a container, and would end it after its start.
-    if (std::erase(containers, Follower{std::string(stoppingLine), true}) > 0) {
-      co_await requireEngine(site_);
-      co_await errorOf(stopFollowers(site_, containers));
-      co_await writeMarker(site_.context.loop, marker, markerOf(containers, false));
-    }
-    co_await startFollowers(site_, std::move(containers));
-    std::filesystem::remove(marker);
-  }
+  publishStopMarkers(site_);
+  const std::vector<StopMarker> markers = readStopMarkers(site_, markers_);
+  std::vector<base::Task<>> tasks;
+  tasks.reserve(markers.size());
+  for (const StopMarker& each : markers) tasks.push_back(resumeMarked(site_, each));
+  co_await runAll(std::move(tasks));
 }
 
 }  // namespace storage

@@ -162,6 +162,21 @@ def test_the_container_runs_again_if_an_operation_ends_during_its_stop(site, ope
     app.await_running(home)
 
 
+def test_a_container_that_cannot_start_after_a_snapshot_does_not_affect_the_others(site, tmp_path):
+    app, source = site.app(REPLICATED | {"snapshot.consistency": "stop"}), tmp_path / "source"
+    source.mkdir()
+    other, home = site.name("other"), app.home
+    site.docker("run", "-d", "--init", "--name", other, "-v", f"{app.name}:/data",
+                f"--mount=type=bind,source={source},target=/source", "busybox", "sleep", "1d")  # fmt: skip
+    source.rmdir()
+    app.write("changed")
+    assert "cannot start container" in app.refuses("snapshot")
+    site.docker("stop", app.container)
+    source.mkdir()
+    eventually(lambda: state(home, other) == "running", "the start is repeated")
+    assert state(home, app.container) == "exited"
+
+
 def test_retention_keeps_the_snapshot_of_an_unfinished_restore(site):
     app, copy = site.app(REPLICATED | {"snapshot.keep": "last=1"}), Volume(site, site.name("copy"))
     (app.path / "large").write_bytes(noise(200))
