@@ -144,7 +144,10 @@ base::Task<> Moves::move(std::string name, std::string to, Progress progress,
   if (progress) progress("Stopping the containers for the last pass");
   std::string error = co_await errorOf(switchOver(round, volumes, handover));
   if (!error.empty()) {
-    const std::string later = co_await errorOf(rollBackLocked(leadId));
+    // Without its engine, this node cannot tell whether the stops have ended. rollBack() follows.
+    const std::string outage = co_await errorOf(requireEngine(site_));
+    std::string later = "drover starts the containers when the engine responds";
+    if (outage.empty()) later = co_await errorOf(rollBackLocked(leadId));
     if (!later.empty()) error += "; " + later;
   }
   if (site_.volumes.get(leadId).home != to) throw std::runtime_error(error);
@@ -224,7 +227,10 @@ base::Task<> Moves::rollBack(std::string leadId) {
   };
   const bool isStopping = co_await site_.volumes.update(leadId, confirm);
   const Handover handover = site_.volumes.get(leadId).handover.value_or(Handover());
-  if (isStopping) co_await errorOf(stopFollowers(site_, handover.containers));
+  if (isStopping) {
+    co_await errorOf(stopFollowers(site_, handover.containers));
+    co_await requireEngine(site_);
+  }
   co_await rollBackLocked(std::move(leadId));
 }
 

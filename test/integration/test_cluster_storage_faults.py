@@ -141,7 +141,7 @@ def test_the_container_runs_again_if_the_engine_dies_during_its_stop(site, opera
     site.broken = True
     home.host.stop(signal.SIGKILL)
     try:
-        assert "drover starts it when the engine responds" in site.job(job)["Error"]
+        assert "when the engine responds" in site.job(job)["Error"]
     finally:
         home.host.up()
     eventually(lambda: state(home, app.container) == "running", "the container runs again", 120)
