@@ -14,6 +14,7 @@
 #include "proxy/api/protection_guard.h"
 #include "proxy/api/removal_rights.h"
 #include "proxy/http/respond.h"
+#include "storage/jobs/stopped_containers.h"
 #include "workloads/services/plan/plan.h"
 #include "workloads/services/spec/task_volumes.h"
 
@@ -56,7 +57,8 @@ std::set<std::string> PruneCalls::tasksThatNeedContainers() const {
 
 base::Task<> PruneCalls::containers(Exchange& exchange, RouteMatch match) {
   const bool hasRecords = co_await awaitRecords();
-  bool hasLocked = !hasRecords || !tasksThatNeedContainers().empty();
+  bool hasLocked = !hasRecords || !tasksThatNeedContainers().empty() ||
+                   storage::mayHaveStoppedContainers(parts_.storage);
   for (const cluster::Node& node : parts_.nodes.nodes()) {
     for (const auto& [id, entry] : parts_.index.of(node.id)) {
       // The image watch may stop a container at any time, and needs it if the update fails.
@@ -218,7 +220,7 @@ base::Task<> PruneCalls::pruneNode(const Exchange& exchange, cluster::Node node,
   const Kind judged = isVolumes ? Kind::volume : Kind::container;
   for (const Prunable& each : candidates) {
     const bool isAllowed = co_await mayRemove(exchange, parts_.restrictions, judged, each.id);
-    if (!isAllowed) continue;
+    if (!isAllowed || (!isVolumes && storage::willBeStarted(parts_.storage, each.id))) continue;
     base::HttpCall removal = catalog::changeCall(
         "DELETE", "/" + std::string(kind) + "/" + base::encodeQueryValue(each.id));
     const catalog::NodeReply reply =

@@ -1,13 +1,14 @@
 #pragma once
 
-// Prunes containers, volumes and images. If an admin asks, nothing is locked, and no service needs
-// an unused object, the engines do it. Otherwise droverd lists and removes the objects itself
-// (proxy/merge/prune_plan.h).
+// Prunes containers, volumes and images. If an admin asks, nothing is locked, and neither a service
+// nor storage needs an unused object, the engines do it. Otherwise droverd lists and removes the
+// objects itself (proxy/merge/prune_plan.h).
 
 #include "operations/cleanup/needed_images.h"
 #include "proxy/api/all_nodes.h"
 #include "proxy/api/api_context.h"
 #include "proxy/merge/prune_plan.h"
+#include "storage/worker/site.h"
 #include "workloads/services/store/service_directory.h"
 
 namespace proxy {
@@ -19,6 +20,7 @@ class PruneCalls {
     AllNodes& all;
     const services::ServiceDirectory& services;
     const cleanup::NeededImages& neededImages;
+    const storage::Site& storage;
   };
   explicit PruneCalls(Parts parts) : parts_(parts) {}
 

@@ -92,6 +92,9 @@ base::Task<> startInRounds(Site& site, Starts& starts) {
       if (!each.ran || !node) continue;
       const catalog::NodeReply reply = co_await startPatiently(site, *node, each.id);
       if (reply.status == 204) starts.started.push_back(each.id);
+      if (reply.status == 404)
+        site.context.log.warn("a container was removed while storage had stopped it",
+                              {{"container", each.id}});
       if (reply.done || reply.status == 404) continue;
       starts.pending.push_back(each);
       if (starts.error.empty())

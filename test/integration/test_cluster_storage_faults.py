@@ -119,11 +119,8 @@ def test_a_rollback_that_is_killed_restarts_the_container_and_leaves_no_copy(sit
     eventually(lambda: not list(staging.rglob("file")), "the copy is removed")
 
 
-def slow_to_stop(site, operation, seconds):
-    """Starts an operation on a container that ignores SIGTERM. Returns the application and the job during the stop."""
-    script = "trap 'touch /data/stopping' TERM; echo start >>/data/starts; while true; do sleep 1; done"
-    app = site.app(REPLICATED, f"--stop-timeout={seconds}", script=script)
-    app.snapshot()
+def start_operation(site, app, operation):
+    """Returns the operation's job as soon as the container has created the file `stopping`."""
     if operation == "snapshot":
         app.update({"snapshot.consistency": "stop"})
         app.awaits(lambda status: status["Policy"].get("io.drover.snapshot.consistency") == "stop", "the update")
@@ -131,7 +128,15 @@ def slow_to_stop(site, operation, seconds):
     commands = {"rollback": ("restore", "-f"), "move": ("move", site.nodes[0].name), "snapshot": ("snapshot",)}
     job = app.do(*commands[operation], "--detach").strip()
     eventually((app.path / "stopping").exists, "the container is being stopped")
-    return app, job
+    return job
+
+
+def slow_to_stop(site, operation, seconds):
+    """Starts an operation on a container that ignores SIGTERM. Returns the application and the job during the stop."""
+    script = "trap 'touch /data/stopping' TERM; echo start >>/data/starts; while true; do sleep 1; done"
+    app = site.app(REPLICATED, f"--stop-timeout={seconds}", script=script)
+    app.snapshot()
+    return app, start_operation(site, app, operation)
 
 
 @pytest.mark.parametrize("operation", ["rollback", "move"])
@@ -160,6 +165,26 @@ def test_the_container_runs_again_if_an_operation_ends_during_its_stop(site, ope
         home.start()
     eventually(lambda: starts.read_text() == before + "start\n", "the container starts again")
     app.await_running(home)
+
+
+@pytest.mark.parametrize("operation", ["snapshot", "rollback", "move"])
+def test_a_prune_spares_a_container_that_an_operation_has_stopped(site, operation):
+    held = "trap 'touch /data/stopping; until [ -e /data/go ]; do sleep 0.1; done; exit' TERM"
+    app = site.app(REPLICATED, "--stop-timeout=60", script=f"{held}; touch /data/up; while true; do sleep 0.1; done")
+    home, path, quick, unused = app.home, app.path, site.name("quick"), site.name("unused")
+    eventually((path / "up").exists, "it handles SIGTERM")
+    app.snapshot()
+    # The newer container stops first, and waits for the older one.
+    time.sleep(1)
+    site.docker("run", "-d", "--init", "--name", quick, "-v", f"{app.name}:/data", "busybox", "sleep", "1d")
+    site.docker("create", "--name", unused, "busybox")
+    job = start_operation(site, app, operation)
+    assert state(home, quick) == "exited"
+    site.docker("container", "prune", "--force")
+    (path / "go").touch()
+    assert site.job(job)["State"] == "done"
+    assert [state(app.home, each) for each in (app.container, quick)] == ["running"] * 2
+    assert not any(each.has(unused) for each in site.nodes)
 
 
 def test_a_container_that_cannot_start_after_a_snapshot_does_not_affect_the_others(site, tmp_path):
