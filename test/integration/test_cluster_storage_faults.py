@@ -191,7 +191,7 @@ def test_a_container_that_cannot_start_after_a_snapshot_does_not_affect_the_othe
     app, source = site.app(REPLICATED | {"snapshot.consistency": "stop"}), tmp_path / "source"
     source.mkdir()
     other, home = site.name("other"), app.home
-    site.docker("run", "-d", "--init", "--name", other, "-v", f"{app.name}:/data",
+    site.docker("run", "-d", "--init", "--name", other, "-v", f"{app.name}:/data", "--label=io.drover.bind=any",
                 f"--mount=type=bind,source={source},target=/source", "busybox", "sleep", "1d")  # fmt: skip
     source.rmdir()
     app.write("changed")
