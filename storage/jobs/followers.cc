@@ -43,6 +43,13 @@ std::optional<cluster::Node> ownerOf(const Site& site, const std::string& contai
   return site.context.locator.node(entry ? entry->second.owner : site.context.nodes.self());
 }
 
+// The engine also responds with 404 if the container's network is missing.
+base::Task<bool> isRemoved(Site& site, catalog::NodeReply reply, std::string id) {
+  if (reply.status != 404) co_return false;
+  const catalog::NodeReply found = co_await site.context.nodeClient.inspect(reply.node, id);
+  co_return found.status == 404;
+}
+
 base::Task<catalog::NodeReply> startPatiently(Site& site, cluster::Node node, std::string id) {
   catalog::NodeReply reply = co_await site.context.nodeClient.start(node, id);
   for (int retry = 0; retry < startRetries && mayBeTemporary(reply); retry++) {
@@ -67,7 +74,8 @@ base::Task<std::string> restartNetworkUsers(Site& site, std::vector<std::string>
       if (isLater || !restarted.insert(id).second) continue;
       const catalog::NodeReply reply = co_await site.context.nodeClient.restart(*node, id);
       if (reply.done) started.push_back(id);
-      if (!reply.done && reply.status != 404 && error.empty())
+      const bool isGone = co_await isRemoved(site, reply, id);
+      if (!reply.done && !isGone && error.empty())
         error = "cannot restart container " + id.substr(0, 12) + ": " + reply.why();
     }
   }
@@ -92,10 +100,11 @@ base::Task<> startInRounds(Site& site, Starts& starts) {
       if (!each.ran || !node) continue;
       const catalog::NodeReply reply = co_await startPatiently(site, *node, each.id);
       if (reply.status == 204) starts.started.push_back(each.id);
-      if (reply.status == 404)
+      const bool isGone = co_await isRemoved(site, reply, each.id);
+      if (isGone)
         site.context.log.warn("a container was removed while storage had stopped it",
                               {{"container", each.id}});
-      if (reply.done || reply.status == 404) continue;
+      if (reply.done || isGone) continue;
       starts.pending.push_back(each);
       if (starts.error.empty())
         starts.error = "cannot start container " + each.id.substr(0, 12) + ": " + reply.why();

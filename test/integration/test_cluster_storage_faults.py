@@ -167,24 +167,43 @@ def test_the_container_runs_again_if_an_operation_ends_during_its_stop(site, ope
     app.await_running(home)
 
 
-@pytest.mark.parametrize("operation", ["snapshot", "rollback", "move"])
-def test_a_prune_spares_a_container_that_an_operation_has_stopped(site, operation):
+def half_stopped(site, operation, *options):
+    """Starts an operation on two containers, of which one has stopped and the other waits for the file `go`.
+
+    Returns the application, the name of the stopped container, which gets the options, and the job."""
     held = "trap 'touch /data/stopping; until [ -e /data/go ]; do sleep 0.1; done; exit' TERM"
     app = site.app(REPLICATED, "--stop-timeout=60", script=f"{held}; touch /data/up; while true; do sleep 0.1; done")
-    home, path, quick, unused = app.home, app.path, site.name("quick"), site.name("unused")
-    eventually((path / "up").exists, "it handles SIGTERM")
+    eventually((app.path / "up").exists, "it handles SIGTERM")
     app.snapshot()
-    # The newer container stops first, and waits for the older one.
+    # The newer container stops first, and its age is known in whole seconds.
     time.sleep(1)
-    site.docker("run", "-d", "--init", "--name", quick, "-v", f"{app.name}:/data", "busybox", "sleep", "1d")
-    site.docker("create", "--name", unused, "busybox")
+    stopped = site.name("stopped")
+    site.docker("run", "-d", "--init", "--name", stopped, "-v", f"{app.name}:/data", *options, "busybox", "sleep", "1d")
     job = start_operation(site, app, operation)
-    assert state(home, quick) == "exited"
+    assert state(app.home, stopped) == "exited"
+    return app, stopped, job
+
+
+@pytest.mark.parametrize("operation", ["snapshot", "rollback", "move"])
+def test_a_prune_spares_a_container_that_an_operation_has_stopped(site, operation):
+    unused = site.name("unused")
+    site.docker("create", "--name", unused, "busybox")
+    app, stopped, job = half_stopped(site, operation)
     site.docker("container", "prune", "--force")
-    (path / "go").touch()
+    app.write("", "go")
     assert site.job(job)["State"] == "done"
-    assert [state(app.home, each) for each in (app.container, quick)] == ["running"] * 2
+    assert [state(app.home, each) for each in (app.container, stopped)] == ["running"] * 2
     assert not any(each.has(unused) for each in site.nodes)
+
+
+def test_a_snapshot_fails_if_the_network_of_a_stopped_container_is_removed(site):
+    home, network = site.nodes[-1], site.name("net")
+    home.direct.docker("network", "create", network)
+    app, stopped, job = half_stopped(site, "snapshot", f"--network={network}")
+    home.direct.docker("network", "rm", network)
+    app.write("", "go")
+    assert "not found" in site.job(job)["Error"]
+    assert [state(home, each) for each in (app.container, stopped)] == ["running", "exited"]
 
 
 def test_a_container_that_cannot_start_after_a_snapshot_does_not_affect_the_others(site, tmp_path):
