@@ -25,6 +25,7 @@
 #include "proxy/http/respond.h"
 #include "proxy/merge/merge_lists.h"
 #include "proxy/merge/merge_usage.h"
+#include "storage/jobs/stopped_containers.h"
 #include "workloads/orchestrator/names/node_name.h"
 #include "workloads/orchestrator/names/reserved_names.h"
 #include "workloads/services/spec/predefined_networks.h"
@@ -183,8 +184,11 @@ bool NetworkCalls::isUsed(const overlay::Network& network) const {
 base::Task<> NetworkCalls::prune(Exchange& exchange, RouteMatch match) {
   std::optional<docker::FilteredQuery> query = docker::parseFilteredQuery(match.query);
   std::vector<std::string> unused, removed;
-  if (!exchange.principal.isAdmin())
-    removed = co_await pruneUnprotectedNetworks(exchange, parts_, std::string(match.query),
+  const bool isLeftToEngines =
+      exchange.principal.isAdmin() && !storage::mayHaveStoppedContainers(parts_.storage);
+  if (!isLeftToEngines)
+    removed = co_await pruneUnprotectedNetworks(exchange, parts_, parts_.storage,
+                                                std::string(match.query),
                                                 nodesWithPreparedTasks(parts_.services));
   for (const auto& [id, network] : parts_.here.directory().all()) {
     bool isMeant = query && isPruned(network, *query) && !isUsed(network) &&
@@ -196,11 +200,11 @@ base::Task<> NetworkCalls::prune(Exchange& exchange, RouteMatch match) {
     const std::string name = network ? network->name : std::string();
     const bool isAllowed = co_await mayRemove(exchange, parts_.restrictions,
                                               allowlist::Reference::Kind::network, name);
-    if (!isAllowed) continue;
+    if (!isAllowed || storage::willUseNetwork(parts_.storage, name, id)) continue;
     base::Status refusal = co_await parts_.networks.remove(id);
     if (refusal.ok()) removed.push_back(docker::jsonString(name));
   }
-  if (!exchange.principal.isAdmin()) {
+  if (!isLeftToEngines) {
     const std::string body = withPruned(R"({"NetworksDeleted":null})", std::move(removed));
     co_return co_await sendJson(exchange, 200, parts_.local.commonHeaders(), body);
   }

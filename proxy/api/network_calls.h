@@ -15,6 +15,7 @@
 #include "proxy/api/all_nodes.h"
 #include "proxy/api/api_context.h"
 #include "proxy/api/object_calls.h"
+#include "storage/worker/site.h"
 #include "workloads/services/store/service_directory.h"
 #include "workloads/services/store/swarm_networks.h"
 
@@ -30,6 +31,7 @@ class NetworkCalls {
     AllNodes& all;
     const services::ServiceDirectory& services;
     services::SwarmNetworks& swarmNetworks;
+    const storage::Site& storage;
     bool span;  // new networks are the cluster's
   };
   explicit NetworkCalls(Parts parts) : parts_(std::move(parts)) {}

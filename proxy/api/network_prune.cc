@@ -6,16 +6,19 @@
 #include "docker/merge_json.h"
 #include "proxy/api/removal_rights.h"
 #include "proxy/merge/prune_plan.h"
+#include "storage/jobs/stopped_containers.h"
 
 namespace proxy {
 
 base::Task<std::vector<std::string>> pruneUnprotectedNetworks(const Exchange& exchange,
                                                               ApiContext& context,
+                                                              const storage::Site& storage,
                                                               std::string query,
                                                               std::set<std::string> skippedNodes) {
   std::optional<docker::FilteredQuery> filters = docker::parseFilteredQuery(query);
   if (!filters) throw base::ApiError(400, "invalid filter");
-  const std::vector<std::string> wanted = docker::takeNodeFilter(*filters);
+  std::vector<std::string> wanted = docker::takeNodeFilter(*filters);
+  if (exchange.seesOneNode) wanted = {std::string(context.nodes.self().text())};
   base::Result<PruneRules> rules =
       pruneRules(*filters, "networks", context.local.engineVersion(), base::unixTime());
   if (!rules.ok()) throw base::ApiError(400, rules.why());
@@ -37,7 +40,7 @@ base::Task<std::vector<std::string>> pruneUnprotectedNetworks(const Exchange& ex
     for (const auto& each : candidates) {
       const bool isAllowed = co_await mayRemove(exchange, context.restrictions,
                                                 allowlist::Reference::Kind::network, each.second);
-      if (!isAllowed) continue;
+      if (!isAllowed || storage::willUseNetwork(storage, each.second, each.first)) continue;
       // The engine rejects the removal of a network that is in use.
       base::HttpCall removal = catalog::changeCall("DELETE", "/networks/" + each.first);
       const catalog::NodeReply reply = co_await context.nodeClient.change(

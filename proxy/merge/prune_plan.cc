@@ -136,6 +136,7 @@ std::map<std::string, std::string> prunableNetworks(std::string_view list,
     const int64_t created =
         base::parseTime(std::string(base::text(each, "Created")), 0).value_or(INT64_MAX);
     if (name != "bridge" && name != "host" && name != "none" && created <= rules.until &&
+        !base::isTrue(each, "ConfigOnly") &&
         !given.contains(std::string(catalog::networkPartLabel)) && passesPruneLabels(given, rules))
       found.emplace(base::text(each, "Id"), name);
   }

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <ranges>
 
+#include "base/json.h"
 #include "storage/jobs/stop_markers.h"
 #include "storage/jobs/users.h"
 
@@ -35,6 +36,22 @@ bool willBeStarted(const Site& site, const std::string& id) {
   return std::ranges::any_of(entry->second.volumes, isHandedOver) ||
          isStoppedBySnapshot(site, *entry) ||
          site.context.records.find(entry->second.owner, std::string(wantedRecords) + id);
+}
+
+// The record of a container that has never started names a network as its creator did.
+bool willUseNetwork(const Site& site, const std::string& name, const std::string& id) {
+  for (const cluster::Node& node : site.context.nodes.nodes()) {
+    for (const auto& [key, entry] : site.context.index.of(node.id)) {
+      const cluster::Record* record =
+          site.context.records.find(node.id, std::string(catalog::containerRecords) + entry->first);
+      if (!record || !willBeStarted(site, entry->first)) continue;
+      const rapidjson::Document json = base::parseJson(record->value);
+      const rapidjson::Value& networks =
+          base::child(base::child(json, "NetworkSettings"), "Networks");
+      if (base::member(networks, name.c_str()) || base::member(networks, id.c_str())) return true;
+    }
+  }
+  return false;
 }
 
 }  // namespace storage

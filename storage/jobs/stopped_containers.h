@@ -13,5 +13,7 @@ bool mayHaveStoppedContainers(const Site& site);
 // Whether a snapshot, a restore, a move, the remedy for a loss or a kept restart policy will start
 // the container with this ID.
 bool willBeStarted(const Site& site, const std::string& id);
+// Whether such a container, on any node, is connected to a network that has this name or ID.
+bool willUseNetwork(const Site& site, const std::string& name, const std::string& id);
 
 }  // namespace storage

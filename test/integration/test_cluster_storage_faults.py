@@ -186,14 +186,24 @@ def half_stopped(site, operation, *options):
 
 @pytest.mark.parametrize("operation", ["snapshot", "rollback", "move"])
 def test_a_prune_spares_a_container_that_an_operation_has_stopped(site, operation):
-    unused = site.name("unused")
+    home, unused, network, own = site.nodes[-1], site.name("unused"), site.name("net"), site.name("own")
     site.docker("create", "--name", unused, "busybox")
-    app, stopped, job = half_stopped(site, operation)
-    site.docker("container", "prune", "--force")
+    for name in (network, unused):
+        site.docker("network", "create", name)
+    home.direct.docker("network", "create", own)
+    home.direct.docker("network", "create", f"{unused}-own")
+    home.direct.docker("network", "create", "--config-only", f"{unused}-config")
+    networks = [network] if operation == "move" else [network, own]
+    app, stopped, job = half_stopped(site, operation, *(f"--network={each}" for each in networks))
+    site.docker("system", "prune", "--force")
     app.write("", "go")
     assert site.job(job)["State"] == "done"
     assert [state(app.home, each) for each in (app.container, stopped)] == ["running"] * 2
     assert not any(each.has(unused) for each in site.nodes)
+    # An engine's prune also keeps a network that only holds a configuration.
+    left = site.docker("network", "ls", "--format={{.Name}}", f"--filter=name={unused}").split()
+    assert [each.rpartition("/")[2] for each in left] == [f"{unused}-config"]
+    home.direct.docker("network", "rm", f"{unused}-config")
 
 
 def test_a_snapshot_fails_if_the_network_of_a_stopped_container_is_removed(site):
