@@ -1,5 +1,6 @@
 #include "storage/jobs/stop_markers.h"
 
+#include <algorithm>
 #include <filesystem>
 #include <fstream>
 
@@ -59,9 +60,12 @@ void publishStopMarkers(Site& site) {
   for (const std::string& key : missing) site.context.records.put(key, "true");
 }
 
+// The home of a shared volume also stops containers on other nodes.
 bool isStoppedBySnapshot(const Site& site, const catalog::ContainerIndex::Entry& container) {
   const std::string key = std::string(stoppedRecords) + container.first;
-  return site.context.records.find(container.second.owner, key) != nullptr;
+  return std::ranges::any_of(site.context.nodes.nodes(), [&](const cluster::Node& node) {
+    return site.context.records.find(node.id, key) != nullptr;
+  });
 }
 
 }  // namespace storage

@@ -28,12 +28,15 @@ bool willBeStarted(const Site& site, const std::string& id) {
 
   const catalog::ContainerIndex::Entry* entry = site.context.index.find(id).entry;
   if (!entry) return false;
-  // A handover lists the containers that it has stopped, but not their successors.
-  const auto isHandedOver = [&site](const std::string& name) {
+  // A handover lists the containers that it has stopped, but not their successors. The record of a
+  // snapshot's stop may not have arrived while the container is still known as running.
+  const auto mayStartIt = [&](const std::string& name) {
     const Volume* volume = site.volumes.named(name);
-    return volume && site.volumes.handoverOf(*volume);
+    return volume &&
+           (site.volumes.handoverOf(*volume) ||
+            (entry->second.running && volume->policy.consistency == labels::Consistency::stop));
   };
-  return std::ranges::any_of(entry->second.volumes, isHandedOver) ||
+  return std::ranges::any_of(namesMountedBy(site, entry->second), mayStartIt) ||
          isStoppedBySnapshot(site, *entry) ||
          site.context.records.find(entry->second.owner, std::string(wantedRecords) + id);
 }

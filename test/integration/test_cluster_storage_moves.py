@@ -214,6 +214,31 @@ def test_the_container_of_a_shared_volume_is_drained_and_fails_over(site, tmp_pa
     assert app.exec("cat", "/data/file") == "shared"
 
 
+@pytest.mark.parametrize("event", ["prune"])
+def test_a_snapshot_of_a_shared_volume_starts_the_containers_of_other_nodes_again(site, tmp_path, event):
+    # The first one to be stopped exits at once.
+    held = ("trap 'mkdir /data/first && exit; touch /data/stopping; "
+            "until [ -e /data/go ]; do sleep 0.1; done; exit' TERM")  # fmt: skip
+    policy = {"shared": "true", "snapshot.consistency": "stop", "snapshot.schedule": "off", **REPLICATED}
+    app, other = bound_volume(site, tmp_path, policy), site.name("other")
+    app.awaits(bool, "it is listed")
+    home = app.home
+    writers = dict(zip((app.container, other), site.others(home)))
+    for name, node in writers.items():
+        site.docker("run", "-d", "--init", "--name", name, "--stop-timeout=60", *labels({"node": node.name}),
+                    "-v", f"{app.name}:/data", "busybox", "sh", "-c",
+                    f"{held}; echo {name} >>/data/starts; while true; do sleep 0.1; done")  # fmt: skip
+    starts = tmp_path / "starts"
+    eventually(lambda: starts.exists() and len(starts.read_text().split()) == 2, "both handle SIGTERM")
+    assert app.home is home
+    app.do("snapshot", "--detach")
+    eventually((tmp_path / "stopping").exists, "one has stopped, and the other is being stopped")
+    assert sorted(state(node, name) for name, node in writers.items()) == ["exited", "running"]
+    site.docker("container", "prune", "--force")
+    (tmp_path / "go").touch()
+    eventually(lambda: sorted(starts.read_text().split()) == sorted([*writers] * 2), "both start again")
+
+
 def test_a_bound_directory_has_snapshots_but_never_moves(site, tmp_path):
     (tmp_path / "file").write_text("bound")
     app = bound_volume(site, tmp_path, {})
