@@ -12,7 +12,8 @@ namespace storage {
 namespace {
 
 constexpr int startRetries = 2;
-constexpr milliseconds retryStartAfter(500);
+constexpr milliseconds retryStartAfter(500), checkRecordsEvery(100);
+constexpr std::chrono::seconds recordsArriveWithin(10);
 
 bool mayBeTemporary(const catalog::NodeReply& reply) {
   return !reply.done && (reply.status == 0 || reply.status >= 500);
@@ -35,6 +36,17 @@ std::vector<std::string> networkUsersOf(const Site& site,
       ids.push_back(entry->first);
   }
   return ids;
+}
+
+// After a restart of droverd, a container on another node would pass for removed.
+base::Task<> awaitRecordsOf(Site& site, std::vector<Follower> containers) {
+  const catalog::Leadership& leadership = site.context.leadership;
+  const auto isKnown = [&site](const Follower& each) {
+    return site.context.index.find(each.id).entry != nullptr;
+  };
+  while (!std::ranges::all_of(containers, isKnown) &&
+         !leadership.isSynced(leadership.enteredAt() + recordsArriveWithin))
+    co_await base::sleepFor(site.context.loop, checkRecordsEvery);
 }
 
 // The ID of a container without a record is tried on this node.
@@ -91,6 +103,7 @@ struct Starts {
 // A container cannot start before one whose namespaces it uses, so those that fail get another turn
 // for as long as others have started.
 base::Task<> startInRounds(Site& site, Starts& starts) {
+  co_await awaitRecordsOf(site, starts.pending);
   for (bool hasProgressed = true; hasProgressed && !starts.pending.empty();) {
     const std::vector<Follower> round = std::exchange(starts.pending, {});
     const size_t before = starts.started.size();
@@ -128,6 +141,7 @@ base::Task<> requireEngine(Site& site) {
 }
 
 base::Task<> stopFollowers(Site& site, std::vector<Follower> containers) {
+  co_await awaitRecordsOf(site, containers);
   for (auto each = containers.rbegin(); each != containers.rend(); ++each) {
     const catalog::ContainerIndex::Entry* entry = site.context.index.find(each->id).entry;
     if (!entry || !each->ran) continue;

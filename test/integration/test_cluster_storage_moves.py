@@ -214,7 +214,7 @@ def test_the_container_of_a_shared_volume_is_drained_and_fails_over(site, tmp_pa
     assert app.exec("cat", "/data/file") == "shared"
 
 
-@pytest.mark.parametrize("event", ["prune"])
+@pytest.mark.parametrize("event", ["prune", "restart"])
 def test_a_snapshot_of_a_shared_volume_starts_the_containers_of_other_nodes_again(site, tmp_path, event):
     # The first one to be stopped exits at once.
     held = ("trap 'mkdir /data/first && exit; touch /data/stopping; "
@@ -234,7 +234,11 @@ def test_a_snapshot_of_a_shared_volume_starts_the_containers_of_other_nodes_agai
     app.do("snapshot", "--detach")
     eventually((tmp_path / "stopping").exists, "one has stopped, and the other is being stopped")
     assert sorted(state(node, name) for name, node in writers.items()) == ["exited", "running"]
-    site.docker("container", "prune", "--force")
+    if event == "prune":
+        site.docker("container", "prune", "--force")
+    else:
+        site.kill(home)
+        home.start()
     (tmp_path / "go").touch()
     eventually(lambda: sorted(starts.read_text().split()) == sorted([*writers] * 2), "both start again")
 
