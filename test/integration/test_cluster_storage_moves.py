@@ -219,7 +219,7 @@ def test_a_snapshot_of_a_shared_volume_starts_the_containers_of_other_nodes_agai
     # The first one to be stopped exits at once.
     held = ("trap 'mkdir /data/first && exit; touch /data/stopping; "
             "until [ -e /data/go ]; do sleep 0.1; done; exit' TERM")  # fmt: skip
-    policy = {"shared": "true", "snapshot.consistency": "stop", "snapshot.schedule": "off", **REPLICATED}
+    policy = {"shared": "true", "snapshot.consistency": "stop", "snapshot.schedule": "off"}
     app, other = bound_volume(site, tmp_path, policy), site.name("other")
     app.awaits(bool, "it is listed")
     home = app.home
