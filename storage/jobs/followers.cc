@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "base/json.h"
+#include "storage/jobs/stop_markers.h"
 #include "storage/worker/waiting.h"
 
 namespace storage {
@@ -55,9 +56,16 @@ std::optional<cluster::Node> ownerOf(const Site& site, const std::string& contai
   return site.context.locator.node(entry ? entry->second.owner : site.context.nodes.self());
 }
 
+// A container without a record may be on a node that has not been heard from since this one
+// started.
+bool mayBeOnSilentNode(const Site& site, const std::string& id) {
+  return !site.context.index.find(id).entry &&
+         !std::ranges::all_of(site.context.nodes.nodes(), &cluster::Node::complete);
+}
+
 // The engine also responds with 404 if the container's network is missing.
 base::Task<bool> isRemoved(Site& site, catalog::NodeReply reply, std::string id) {
-  if (reply.status != 404) co_return false;
+  if (reply.status != 404 || mayBeOnSilentNode(site, id)) co_return false;
   const catalog::NodeReply found = co_await site.context.nodeClient.inspect(reply.node, id);
   co_return found.status == 404;
 }
@@ -152,6 +160,19 @@ base::Task<> stopFollowers(Site& site, std::vector<Follower> containers) {
   }
 }
 
+base::Task<std::vector<Follower>> repeatStops(Site& site, std::vector<Follower> containers) {
+  co_await awaitRecordsOf(site, containers);
+  std::vector<Follower> unconfirmed;
+  for (auto each = containers.rbegin(); each != containers.rend(); ++each) {
+    const std::optional<cluster::Node> node = ownerOf(site, each->id);
+    if (!each->ran || !node) continue;
+    const catalog::NodeReply reply = co_await site.context.nodeClient.stop(*node, each->id);
+    if (reply.status == 0 || reply.status == 503 || mayBeOnSilentNode(site, each->id))
+      unconfirmed.insert(unconfirmed.begin(), *each);
+  }
+  co_return unconfirmed;
+}
+
 base::Task<> startFollowers(Site& site, std::vector<Follower>& containers) {
   Starts starts{.pending = containers};
   co_await startInRounds(site, starts);
@@ -169,10 +190,19 @@ base::Task<std::string> startFollowersOrPostpone(Site& site, std::vector<Followe
     co_await startInRounds(site, starts);
     if (!starts.pending.empty()) outage = co_await errorOf(requireEngine(site));
   }
+  // The caller's record would hold up the volume for as long as another node is down.
+  StopMarker elsewhere = newStopMarker(site);
+  for (const Follower& each : starts.pending) {
+    const catalog::ContainerIndex::Entry* entry = site.context.index.find(each.id).entry;
+    if (!entry || entry->second.owner != site.context.nodes.self())
+      elsewhere.containers.push_back(each);
+  }
   std::string error = co_await finishStarts(site, std::move(starts));
   if (!outage.empty())
     throw std::runtime_error(error + "; drover starts it when the engine responds");
-  co_return error;
+  if (elsewhere.containers.empty()) co_return error;
+  co_await saveStopMarker(site, std::move(elsewhere));
+  co_return error + "; drover repeats the start on that node";
 }
 
 }  // namespace storage

@@ -1,7 +1,8 @@
 #pragma once
 
-// The containers that a snapshot has stopped and not yet started again. A file keeps them across a
-// restart of droverd, and a record for each container shows them to the other nodes.
+// The containers that a snapshot has stopped and not yet started again, and those that a restore
+// could not start on another node. A file keeps them across a restart of droverd, and a record for
+// each container shows them to the other nodes.
 
 #include <set>
 #include <string>

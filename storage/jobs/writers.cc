@@ -23,12 +23,22 @@ base::Task<> startMarked(Site& site, StopMarker marker) {
 // The engine may still be stopping a container, and would end it after its start.
 base::Task<> resumeMarked(Site& site, StopMarker marker) {
   co_await requireOwnRecords(site);
-  if (std::exchange(marker.isStopping, false)) {
-    co_await errorOf(stopFollowers(site, marker.containers));
-    co_await requireEngine(site);
-    co_await saveStopMarker(site, marker);
-  }
-  co_await startMarked(site, std::move(marker));
+  if (!marker.isStopping) co_return co_await startMarked(site, std::move(marker));
+
+  StopMarker stopped = newStopMarker(site);
+  stopped.isStopping = false;
+  stopped.containers = marker.containers;
+  marker.containers = co_await repeatStops(site, stopped.containers);
+  std::erase_if(stopped.containers, [&marker](const Follower& each) {
+    return std::ranges::contains(marker.containers, each);
+  });
+  co_await saveStopMarker(site, stopped);
+  co_await saveStopMarker(site, marker);
+  co_await startMarked(site, std::move(stopped));
+  if (!marker.containers.empty())
+    throw std::runtime_error("cannot start container " +
+                             marker.containers.front().id.substr(0, 12) +
+                             " again, because its node or engine does not respond");
 }
 
 base::Task<> storeResult(base::Task<bool> task, bool& result) {
@@ -110,7 +120,10 @@ Writers::Writers(Site& site)
       controller_(
           site.context,
           {.name = "storage-writers", .resync = std::chrono::minutes(10), .wakesOnNodes = false},
-          [this] { return reconcile(); }) {}
+          [this] { return reconcile(); }) {
+  // The end of a restore can leave a marker.
+  site.volumes.onChange([this] { controller_.wake(); });
+}
 
 base::Task<milliseconds> Writers::hold(Hold hold, Party& party) {
   // No part stops a container before all are ready.

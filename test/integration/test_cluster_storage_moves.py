@@ -214,8 +214,15 @@ def test_the_container_of_a_shared_volume_is_drained_and_fails_over(site, tmp_pa
     assert app.exec("cat", "/data/file") == "shared"
 
 
-@pytest.mark.parametrize("event", ["prune", "restart"])
-def test_a_snapshot_of_a_shared_volume_starts_the_containers_of_other_nodes_again(site, tmp_path, event):
+def started_at(node, container):
+    return node.direct.get(f"/containers/{container}/json").json()["State"]["StartedAt"]
+
+
+@pytest.mark.parametrize("operation, event", [
+    ("snapshot", "prune"), ("snapshot", "restart"), ("snapshot", "late node"), ("snapshot", "lost stop"),
+    ("restore", "lost stop"), ("restore", "lost start"),
+])  # fmt: skip
+def test_a_shared_volume_starts_the_containers_of_other_nodes_again(site, tmp_path, operation, event):
     # The first one to be stopped exits at once.
     held = ("trap 'mkdir /data/first && exit; touch /data/stopping; "
             "until [ -e /data/go ]; do sleep 0.1; done; exit' TERM")  # fmt: skip
@@ -223,6 +230,8 @@ def test_a_snapshot_of_a_shared_volume_starts_the_containers_of_other_nodes_agai
     app, other = bound_volume(site, tmp_path, policy), site.name("other")
     app.awaits(bool, "it is listed")
     home = app.home
+    if operation == "restore":
+        app.snapshot()
     writers = dict(zip((app.container, other), site.others(home)))
     for name, node in writers.items():
         site.docker("run", "-d", "--init", "--name", name, "--stop-timeout=60", *labels({"node": node.name}),
@@ -231,16 +240,37 @@ def test_a_snapshot_of_a_shared_volume_starts_the_containers_of_other_nodes_agai
     starts = tmp_path / "starts"
     eventually(lambda: starts.exists() and len(starts.read_text().split()) == 2, "both handle SIGTERM")
     assert app.home is home
-    app.do("snapshot", "--detach")
+    job = app.do(operation, "--detach", *(["-f"] if operation == "restore" else [])).strip()
     eventually((tmp_path / "stopping").exists, "one has stopped, and the other is being stopped")
-    assert sorted(state(node, name) for name, node in writers.items()) == ["exited", "running"]
+    nodes = {state(node, name): node for name, node in writers.items()}
     if event == "prune":
         site.docker("container", "prune", "--force")
-    else:
+    elif event == "restart":
         site.kill(home)
         home.start()
+    elif event == "late node":
+        site.kill(*site.nodes)
+        home.start()
+        nodes["running"].start()
+    elif event == "lost stop":
+        site.kill(nodes["running"])
+        time.sleep(5)  # longer than the immediate retries
+        nodes["running"].start()
+        time.sleep(5)  # a start would find the container still running
+    else:
+        site.kill(nodes["exited"])
+    began = {name: started_at(node, name) for name, node in writers.items()}
     (tmp_path / "go").touch()
-    eventually(lambda: sorted(starts.read_text().split()) == sorted([*writers] * 2), "both start again")
+    if event in ("late node", "lost start"):
+        (name,) = (name for name, node in writers.items() if node is nodes["running"])
+        eventually(lambda: started_at(nodes["running"], name) != began[name], "the other container starts", 90)
+        if event == "lost start":
+            assert "drover repeats the start" in site.job(job)["Warnings"][0]
+        nodes["exited"].start()
+    elif event == "lost stop":
+        began = {name: at for name, at in began.items() if writers[name] is nodes["running"]}
+    eventually(lambda: all(started_at(writers[name], name) != at for name, at in began.items()), "they start again", 90)
+    assert [state(node, name) for name, node in writers.items()] == ["running"] * 2
 
 
 def test_a_bound_directory_has_snapshots_but_never_moves(site, tmp_path):
