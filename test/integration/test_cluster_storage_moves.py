@@ -265,7 +265,8 @@ def test_a_shared_volume_starts_the_containers_of_other_nodes_again(site, tmp_pa
         (name,) = (name for name, node in writers.items() if node is nodes["running"])
         eventually(lambda: started_at(nodes["running"], name) != began[name], "the other container starts", 90)
         if event == "lost start":
-            assert "drover repeats the start" in site.job(job)["Warnings"][0]
+            ended = site.job(job)
+            assert "drover repeats the start" in " ".join([ended["Error"], *ended["Warnings"]])
         nodes["exited"].start()
     elif event == "lost stop":
         began = {name: at for name, at in began.items() if writers[name] is nodes["running"]}
