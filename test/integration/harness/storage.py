@@ -246,6 +246,20 @@ class App(Volume):
         return self.site.via.containers().get(self.container, ("", ""))[1]
 
 
+def bound_volume(site, folder, policy):
+    """All hosts of a lab see the same directories, so a volume that binds one stands in for an NFS export."""
+    app = App(site, site.name("data"))
+    options = ("--opt=type=none", "--opt=o=bind", f"--opt=device={folder}")
+    site.docker("volume", "create", *options, *labels(policy), app.name)
+    return app
+
+
+def run_on_volume(app, policy):
+    app.site.docker("run", "-d", "--init", "--name", app.container, "-v", f"{app.name}:/data", *labels(policy),
+                    "busybox", "sleep", "1d")  # fmt: skip
+    return app.await_running(*app.site.nodes)
+
+
 class Site:
     """Three nodes that the tests of a module share. After a test that breaks them, the next gets new ones."""
 
