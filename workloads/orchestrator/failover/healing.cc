@@ -16,6 +16,7 @@
 #include "labels/update_labels.h"
 #include "workloads/orchestrator/failover/fencing.h"
 #include "workloads/orchestrator/model/container_labels.h"
+#include "workloads/orchestrator/model/stopped_records.h"
 
 namespace orchestrator {
 namespace {
@@ -277,7 +278,9 @@ std::optional<Healing::Place> Healing::placeOf(const catalog::ContainerIndex::En
     // The image watch stops a container for as long as its successor is on trial.
     const bool wasOnHold =
         !parts_.index.named(catalog::movingName(facts.names.front(), id)).empty();
-    return Place{facts.names.front(), {}, facts.running || wasOnHold};
+    const bool wasStoppedBySnapshot =
+        parts_.records.find(facts.owner, std::string(stoppedRecords) + id) != nullptr;
+    return Place{facts.names.front(), {}, facts.running || wasOnHold || wasStoppedBySnapshot};
   }
   for (const auto& [earlier, healed] : parts_.store.list(healedKind, moving->shortId)) {
     if (healed.successor != id) return std::nullopt;
