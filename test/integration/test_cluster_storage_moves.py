@@ -127,13 +127,14 @@ def test_a_move_to_an_unknown_or_drained_node_is_refused(site):
 
 
 def test_it_moves_back_if_the_new_container_fails(site):
-    # The second start, which is the one on the new node, writes and fails.
-    script = "echo start >>/data/starts; [ $(wc -l </data/starts) != 2 ] && exec sleep 1d"
+    # The second container, which is the one on the new node, writes and fails. Both the new home and the leader may
+    # start it.
+    script = "hostname >>/data/starts; [ $(uniq /data/starts | wc -l) != 2 ] && exec sleep 1d"
     app = site.app(script=script)
     old = app.home
     assert app.refuses("move", site.nodes[0].name)
     app.await_running(old)
-    eventually(lambda: app.home is old and app.read("starts") == "start\n" * 3, "the new node's write comes back")
+    eventually(lambda: app.home is old and len(set(app.read("starts").split())) == 3, "the new node's write comes back")
 
 
 # The two tests below kill all three droverds, so that the one that drives the move is among them.
