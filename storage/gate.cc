@@ -3,6 +3,7 @@
 #include "base/url.h"
 #include "storage/jobs/groups.h"
 #include "storage/jobs/home_check.h"
+#include "storage/jobs/shared_users.h"
 #include "storage/model/loss.h"
 
 namespace storage {
@@ -13,6 +14,9 @@ void refuseStalledRestore(const Site& site, const Volume& volume) {
   const std::string refusal = "volume " + volume.name + " is not restored yet: ";
   const VolumeStatus own = site.reports.of(volume);
   if (own.errors.contains("restore")) throw base::ApiError(409, refusal + own.errors.at("restore"));
+  if (volume.policy.isShared && !site.peers.isUp(volume.home))
+    throw base::ApiError(
+        409, refusal + "its home, node " + site.peers.nameOf(volume.home) + ", is down");
   for (const Volume* other : awaitedByRestore(site, volume)) {
     const std::string waits = refusal + "it waits for volume " + other->name + " of its group";
     if (!site.peers.isUp(other->home)) throw base::ApiError(409, waits + ", whose node is down");
@@ -73,6 +77,7 @@ base::Task<std::vector<std::string>> Gate::volumesOf(std::string container) {
 bool Gate::isBusy(const Volume& volume) const {
   const bool isRestoring = volume.restore && volume.restore->phase != Restore::Phase::done;
   return site_.volumes.isHeld(volume) || isRestoring || writers_.isStopping(volume.name) ||
+         areStartsDelayed(site_, volume) ||
          (site_.pauses.isActive() && site_.locks.isHeld(captureLock, volume.id));
 }
 

@@ -3,7 +3,9 @@
 #include "base/hash.h"
 #include "base/wall_clock.h"
 #include "storage/jobs/drills.h"
+#include "storage/jobs/followers.h"
 #include "storage/jobs/lost_volumes.h"
+#include "storage/jobs/stop_markers.h"
 
 namespace storage {
 namespace {
@@ -141,6 +143,10 @@ void HomeDuties::reportObstacles(const Volume& volume) {
   }
   if (volume.policy.backupTarget.empty()) site_.reports.setError(volume.id, activity::drill, "");
   const VolumeStatus status = site_.reports.of(volume);
+  if (const auto start = status.errors.find("restore"); start != status.errors.end() &&
+                                                        start->second.ends_with(startIsRepeated) &&
+                                                        remotelyStoppedContainers(site_).empty())
+    site_.reports.setError(volume.id, "restore", "");
   const auto error = status.errors.find("replica");
   if (!lacksReplica(volume) || error == status.errors.end()) return;
   if (volume.policy.snapshots.isOn())

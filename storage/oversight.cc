@@ -4,6 +4,7 @@
 #include "base/wall_clock.h"
 #include "storage/jobs/targets.h"
 #include "storage/model/loss.h"
+#include "storage/worker/cluster_markers.h"
 
 namespace storage {
 namespace {
@@ -33,6 +34,9 @@ Oversight::Oversight(Site& site)
 }
 
 void Oversight::reconcile() {
+  if (site_.context.leadership.hasQuorum() && hasOrphanedMarkers(site_))
+    chores_.run("takeover of markers", takeOverOrphanedMarkers(site_));
+
   std::set<std::string> present;
   auto raise = [&](const char* event, const Volume& volume, const std::string& text) {
     if (text.empty() || raised_.contains(*present.insert(event + volume.id).first)) return;

@@ -8,11 +8,12 @@
 #include "base/json.h"
 #include "storage/jobs/stop_markers.h"
 #include "storage/worker/waiting.h"
+#include "workloads/orchestrator/model/container_labels.h"
 
 namespace storage {
 namespace {
 
-constexpr int startRetries = 2;
+constexpr int startRetries = 2, maxSuccessors = 100;
 constexpr milliseconds retryStartAfter(500), checkRecordsEvery(100);
 constexpr std::chrono::seconds recordsArriveWithin(10);
 
@@ -56,6 +57,11 @@ std::optional<cluster::Node> ownerOf(const Site& site, const std::string& contai
   return site.context.locator.node(entry ? entry->second.owner : site.context.nodes.self());
 }
 
+bool isOnThisNode(const Site& site, const std::string& container) {
+  const catalog::ContainerIndex::Entry* entry = site.context.index.find(container).entry;
+  return entry && entry->second.owner == site.context.nodes.self();
+}
+
 // A container without a record may be on a node that has not been heard from since this one
 // started.
 bool mayBeOnSilentNode(const Site& site, const std::string& id) {
@@ -96,7 +102,7 @@ base::Task<std::string> restartNetworkUsers(Site& site, std::vector<std::string>
       if (reply.done) started.push_back(id);
       const bool isGone = co_await isRemoved(site, reply, id);
       if (!reply.done && !isGone && error.empty())
-        error = "cannot restart container " + id.substr(0, 12) + ": " + reply.why();
+        error = "cannot restart container " + nameOfContainer(site, id) + ": " + reply.why();
     }
   }
   co_return error;
@@ -116,21 +122,28 @@ base::Task<> startInRounds(Site& site, Starts& starts) {
     const std::vector<Follower> round = std::exchange(starts.pending, {});
     const size_t before = starts.started.size();
     starts.error.clear();
-    for (const Follower& each : round) {
+    bool isAnyReplaced = false;
+    for (Follower each : round) {
+      each.id = currentIdOf(site, each.id);
       const std::optional<cluster::Node> node = ownerOf(site, each.id);
       if (!each.ran || !node) continue;
       const catalog::NodeReply reply = co_await startPatiently(site, *node, each.id);
       if (reply.status == 204) starts.started.push_back(each.id);
-      const bool isGone = co_await isRemoved(site, reply, each.id);
+      bool isGone = co_await isRemoved(site, reply, each.id);
+      if (isGone && currentIdOf(site, each.id) != each.id) {
+        isGone = false;
+        isAnyReplaced = true;
+      }
       if (isGone)
         site.context.log.warn("a container was removed while storage had stopped it",
                               {{"container", each.id}});
       if (reply.done || isGone) continue;
       starts.pending.push_back(each);
       if (starts.error.empty())
-        starts.error = "cannot start container " + each.id.substr(0, 12) + ": " + reply.why();
+        starts.error =
+            "cannot start container " + nameOfContainer(site, each.id) + ": " + reply.why();
     }
-    hasProgressed = starts.started.size() > before;
+    hasProgressed = isAnyReplaced || starts.started.size() > before;
   }
 }
 
@@ -153,7 +166,9 @@ base::Task<> stopFollowers(Site& site, std::vector<Follower> containers) {
   for (auto each = containers.rbegin(); each != containers.rend(); ++each) {
     const catalog::ContainerIndex::Entry* entry = site.context.index.find(each->id).entry;
     if (!entry || !each->ran) continue;
-    cluster::Node node = site.peers.reachable(std::string(entry->second.owner.text()));
+    const std::string owner(entry->second.owner.text());
+    if (!entry->second.running && !site.peers.isUp(owner)) continue;
+    cluster::Node node = site.peers.reachable(owner);
     const catalog::NodeReply reply =
         co_await site.context.nodeClient.stop(std::move(node), each->id);
     if (reply.status != 404) requireDone(reply, "stop a container");
@@ -165,12 +180,41 @@ base::Task<std::vector<Follower>> repeatStops(Site& site, std::vector<Follower> 
   std::vector<Follower> unconfirmed;
   for (auto each = containers.rbegin(); each != containers.rend(); ++each) {
     const std::optional<cluster::Node> node = ownerOf(site, each->id);
-    if (!each->ran || !node) continue;
-    const catalog::NodeReply reply = co_await site.context.nodeClient.stop(*node, each->id);
+    if (!each->ran || !node || currentIdOf(site, each->id) != each->id) continue;
+    catalog::NodeReply reply;
+    if (node->up) reply = co_await site.context.nodeClient.stop(*node, each->id);
     if (reply.status == 0 || reply.status == 503 || mayBeOnSilentNode(site, each->id))
       unconfirmed.insert(unconfirmed.begin(), *each);
   }
   co_return unconfirmed;
+}
+
+base::Task<std::string> finishRemoteStops(Site& site, std::vector<Follower>& containers) {
+  std::vector<Follower> remote = containers;
+  std::erase_if(remote, [&site](const Follower& each) { return isOnThisNode(site, each.id); });
+  StopMarker marker = newRemoteStopMarker();
+  marker.stopping = co_await repeatStops(site, std::move(remote));
+  std::erase_if(containers, [&marker](const Follower& each) {
+    return std::ranges::contains(marker.stopping, each);
+  });
+  if (marker.stopping.empty()) co_return std::string();
+  co_await createStopMarker(site, marker);
+  co_return "the node of container " + nameOfContainer(site, marker.stopping.front().id) +
+      " does not respond" + startIsRepeated;
+}
+
+std::string currentIdOf(const Site& site, std::string id) {
+  for (int i = 0; i < maxSuccessors; i++) {
+    std::optional<std::string> successor = site.orchestrator.healing.successorOf(id);
+    if (!successor) break;
+    id = std::move(*successor);
+  }
+  return id;
+}
+
+std::string nameOfContainer(const Site& site, const std::string& id) {
+  const catalog::ContainerIndex::Entry* entry = site.context.index.find(id).entry;
+  return entry ? orchestrator::calledName(*entry) : id.substr(0, 12);
 }
 
 base::Task<> startFollowers(Site& site, std::vector<Follower>& containers) {
@@ -191,18 +235,16 @@ base::Task<std::string> startFollowersOrPostpone(Site& site, std::vector<Followe
     if (!starts.pending.empty()) outage = co_await errorOf(requireEngine(site));
   }
   // The caller's record would hold up the volume for as long as another node is down.
-  StopMarker elsewhere = newStopMarker(site);
+  StopMarker elsewhere = newRemoteStopMarker();
   for (const Follower& each : starts.pending) {
-    const catalog::ContainerIndex::Entry* entry = site.context.index.find(each.id).entry;
-    if (!entry || entry->second.owner != site.context.nodes.self())
-      elsewhere.containers.push_back(each);
+    if (!isOnThisNode(site, each.id)) elsewhere.stopped.push_back(each);
   }
   std::string error = co_await finishStarts(site, std::move(starts));
   if (!outage.empty())
     throw std::runtime_error(error + "; drover starts it when the engine responds");
-  if (elsewhere.containers.empty()) co_return error;
-  co_await saveStopMarker(site, std::move(elsewhere));
-  co_return error + "; drover repeats the start on that node";
+  if (elsewhere.stopped.empty()) co_return error;
+  co_await createStopMarker(site, std::move(elsewhere));
+  co_return error + startIsRepeated;
 }
 
 }  // namespace storage

@@ -228,7 +228,7 @@ base::Task<> Moves::rollBack(std::string leadId) {
   const bool isStopping = co_await site_.volumes.update(leadId, confirm);
   const Handover handover = site_.volumes.get(leadId).handover.value_or(Handover());
   if (isStopping) {
-    co_await errorOf(stopFollowers(site_, handover.containers));
+    co_await repeatStops(site_, handover.containers);
     co_await requireEngine(site_);
   }
   co_await rollBackLocked(std::move(leadId));

@@ -6,6 +6,7 @@
 #include "storage/jobs/groups.h"
 #include "storage/jobs/home_check.h"
 #include "storage/jobs/host_paths.h"
+#include "storage/jobs/shared_users.h"
 #include "storage/jobs/users.h"
 #include "storage/model/loss.h"
 #include "storage/model/plan.h"
@@ -62,6 +63,13 @@ std::vector<Follower> containersToStop(const Site& site, const Volume& volume) {
     if (!std::ranges::contains(containers, follower)) containers.push_back(follower);
   }
   return containers;
+}
+
+// For a restore that is not committed. It can be in any phase, because the node that aborts a group
+// sets the phase of the first volume to `done`. A record without an ID only starts the containers
+// of a volume that was lost.
+bool wasAborted(const Restore& restore) {
+  return !restore.isWritten && !restore.id.empty();
 }
 
 }  // namespace
@@ -160,6 +168,8 @@ base::Task<> Restores::write(std::string id, Staged staged, Progress progress) {
   // The job's worker would keep the volume from being removed.
   co_await site_.workers.remove(writer->container);
   if (!error.empty()) throw std::runtime_error(error);
+  const std::vector<Volume> alone{volume};
+  co_await requireUnusedIfShared(site_, alone, Use::any);
   co_await markWritten(id);
 }
 
@@ -213,6 +223,7 @@ base::Task<bool> Restores::awaitsOthers(Volume volume) {
 // for later.
 base::Task<> Restores::conclude(std::vector<std::string> ids) {
   std::vector<Follower> containers;
+  std::string postponed;
   const std::function<void(Volume&, Restore&)> done = [](Volume& volume, Restore& restore) {
     restore.phase = Restore::Phase::done;
     if (volume.loss)
@@ -221,8 +232,12 @@ base::Task<> Restores::conclude(std::vector<std::string> ids) {
   };
   for (const std::string& id : ids) {
     co_await edit(id, done);
-    std::ranges::copy(site_.volumes.get(id).restore.value_or(Restore()).containers,
-                      std::back_inserter(containers));
+    Restore restore = site_.volumes.get(id).restore.value_or(Restore());
+    if (wasAborted(restore)) {
+      const std::string why = co_await finishRemoteStops(site_, restore.containers);
+      if (postponed.empty()) postponed = why;
+    }
+    std::ranges::move(restore.containers, std::back_inserter(containers));
   }
   const std::string error = co_await startFollowersOrPostpone(site_, std::move(containers));
   const Directory::Change clear = [](Volume& each) {
@@ -233,6 +248,7 @@ base::Task<> Restores::conclude(std::vector<std::string> ids) {
     site_.reports.setError(id, "restore", "");
   }
   if (!error.empty()) throw std::runtime_error(error);
+  if (!postponed.empty()) throw std::runtime_error(postponed);
 }
 
 base::Task<> Restores::resume(std::string id, Progress progress) {
@@ -261,11 +277,7 @@ base::Task<> Restores::resumeLocked(std::string id, Progress progress) {
     const bool awaits = co_await awaitsOthers(site_.volumes.get(id));
     if (awaits) co_return;
   }
-  // An aborted restore can be in any phase, because the node that aborts a group sets the phase of
-  // the first volume to `done`. A record without an ID only starts the containers of a volume that
-  // was lost.
-  const bool isAborted = !isCommitted && !restore.isWritten && !restore.id.empty();
-  if (isAborted) co_await finishStops(id, restore.containers);
+  if (!isCommitted && wasAborted(restore)) co_await finishStops(id, restore.containers);
   // The host may have lost its disk while the containers were stopped.
   if (!isCommitted) co_await errorOf(discardResult(checkHome(site_, id)));
   const std::vector<std::string> ids{id};
@@ -278,7 +290,7 @@ base::Task<> Restores::finishStops(std::string id, std::vector<Follower> contain
   co_await requireEngine(site_);
   std::function<void(Volume&, Restore&)> unchanged = [](Volume&, Restore&) {};
   co_await edit(std::move(id), std::move(unchanged));
-  co_await errorOf(stopFollowers(site_, std::move(containers)));
+  co_await repeatStops(site_, std::move(containers));
 }
 
 base::Task<> Restores::writeAgain(Volume volume, Progress progress) {

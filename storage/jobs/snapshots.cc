@@ -3,6 +3,7 @@
 #include "base/wall_clock.h"
 #include "storage/jobs/home_check.h"
 #include "storage/model/loss.h"
+#include "storage/worker/cluster_markers.h"
 
 namespace storage {
 namespace {
@@ -23,6 +24,16 @@ base::Task<> prepareFirstRepositories(Site& site, std::vector<Volume> volumes,
     if (!std::ranges::contains(ids, each.id) || site.reports.of(each).lastSnapshot != 0) continue;
     for (const std::string& node : each.nodesWith(Role::replica))
       co_await errorOf(discardResult(prepareRepository(site, each, node)));
+  }
+}
+
+base::Task<> discardSnapshot(Site& site, std::vector<std::string> volumeIds, std::string id) {
+  for (const std::string& volume : volumeIds) {
+    SnapshotList saved;
+    std::vector<std::string> warnings;
+    co_await listSnapshots(site, site.volumes.get(volume), Places::nodes, saved, warnings);
+    std::erase_if(saved, [&id](const Snapshot& each) { return each.id != id; });
+    co_await forgetSnapshots(site, volume, std::move(saved));
   }
 }
 
@@ -183,7 +194,12 @@ base::Task<> Snapshots::takePart(Progress progress, Party& party, std::string re
     co_await dumps_.save(part.group.front(), storedFor(site_, part.group.front(), part.snapshot),
                          part.progress);
   } else {
-    co_await hooks_.around(part.group, capture(part, party));
+    const std::string error = co_await errorOf(hooks_.around(part.group, capture(part, party)));
+    if (error.starts_with(snapshotDiscarded)) {
+      part.savings.clear();
+      co_await discardSnapshot(site_, part.ids, part.snapshot.id);
+    }
+    if (!error.empty()) throw std::runtime_error(error);
   }
   // Syncs go on while restic reads the replicas, which apply them afterwards.
   held.keepOnlyRepositories();

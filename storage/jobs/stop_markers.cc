@@ -3,69 +3,130 @@
 #include <algorithm>
 #include <filesystem>
 #include <fstream>
+#include <sstream>
 
+#include "storage/worker/cluster_markers.h"
 #include "storage/worker/markers.h"
+#include "workloads/orchestrator/model/stopped_records.h"
 
 namespace storage {
 namespace {
 
-constexpr const char* stopMarkerFiles = "stopped-";
-constexpr std::string_view stoppedRecords = "stopped/";
-// A file has one container ID on each line. This line precedes them until the stops have ended.
+constexpr const char* stopMarkerPrefix = "stopped-";
+// A marker has one container ID on each line. This line precedes those whose stops have not ended.
 constexpr std::string_view stoppingLine = "#stopping";
 
-}  // namespace
-
-StopMarker newStopMarker(const Site& site) {
-  return {.path = newMarker(site.directory, stopMarkerFiles)};
+StopMarker parseStopMarker(StopMarker marker, std::istream& lines) {
+  bool isStopping = false;
+  for (std::string line; lines >> line;) {
+    if (line == stoppingLine) {
+      isStopping = true;
+    } else {
+      (isStopping ? marker.stopping : marker.stopped).push_back({line, true});
+    }
+  }
+  return marker;
 }
 
-std::vector<StopMarker> readStopMarkers(const Site& site, const std::set<std::string>& inUse) {
+std::vector<StopMarker> parseRemoteStopMarkers(const ClusterMarkers& contents) {
   std::vector<StopMarker> markers;
-  for (const std::string& path : leftMarkers(site.directory, stopMarkerFiles, inUse)) {
-    StopMarker& marker = markers.emplace_back(StopMarker{.path = path, .isStopping = false});
-    std::ifstream file(path);
-    for (std::string line; file >> line;) {
-      if (line == stoppingLine) {
-        marker.isStopping = true;
-      } else {
-        marker.containers.push_back({line, true});
-      }
-    }
+  for (const auto& [name, content] : contents) {
+    std::istringstream lines(content);
+    markers.push_back(parseStopMarker({.name = name, .isRemote = true}, lines));
   }
   return markers;
 }
 
-base::Task<> saveStopMarker(Site& site, StopMarker marker) {
-  if (marker.containers.empty()) {
-    std::filesystem::remove(marker.path);
+std::string formatStopMarker(const StopMarker& marker) {
+  std::string text;
+  for (const Follower& each : marker.stopped) text.append(each.id).append("\n");
+  if (!marker.stopping.empty()) text.append(stoppingLine).append("\n");
+  for (const Follower& each : marker.stopping) text.append(each.id).append("\n");
+  return text;
+}
+
+std::vector<std::string> containersIn(const std::vector<StopMarker>& markers) {
+  std::vector<std::string> ids;
+  for (const StopMarker& marker : markers) {
+    for (const Follower& each : marker.stopped) ids.push_back(each.id);
+    for (const Follower& each : marker.stopping) ids.push_back(each.id);
+  }
+  return ids;
+}
+
+}  // namespace
+
+StopMarker newLocalStopMarker(const Site& site) {
+  return {.name = newMarker(site.directory, stopMarkerPrefix)};
+}
+
+StopMarker newRemoteStopMarker() {
+  return {.name = newClusterMarker(stopMarkerPrefix), .isRemote = true};
+}
+
+base::Task<> createStopMarker(Site& site, StopMarker marker) {
+  if (!marker.isRemote) return updateStopMarker(site, std::move(marker));
+  return createClusterMarker(site, marker.name, formatStopMarker(marker));
+}
+
+base::Task<> updateStopMarker(Site& site, StopMarker marker) {
+  const std::string text = formatStopMarker(marker);
+  if (marker.isRemote) {
+    const bool isHeld = co_await updateClusterMarker(site, marker.name, text);
+    if (isHeld || text.empty()) co_return;
+    co_await createClusterMarker(site, newClusterMarker(stopMarkerPrefix), text);
+    throw std::runtime_error(
+        "the volume's home was unreachable, so the leader has started its containers");
+  }
+  if (text.empty()) {
+    std::filesystem::remove(marker.name);
   } else {
-    std::string text = marker.isStopping ? std::string(stoppingLine) + "\n" : "";
-    for (const Follower& each : marker.containers) text += each.id + "\n";
-    co_await writeMarker(site.context.loop, marker.path, std::move(text));
+    co_await writeMarker(site.context.loop, marker.name, text);
   }
   publishStopMarkers(site);
 }
 
+std::vector<StopMarker> leftLocalStopMarkers(const Site& site, const std::set<std::string>& inUse) {
+  std::vector<StopMarker> markers;
+  for (const std::string& path : leftMarkers(site.directory, stopMarkerPrefix, inUse)) {
+    std::ifstream file(path);
+    markers.push_back(parseStopMarker({.name = path}, file));
+  }
+  return markers;
+}
+
+base::Task<std::vector<StopMarker>> leftRemoteStopMarkers(Site& site,
+                                                          const std::set<std::string>& inUse) {
+  const ClusterMarkers contents = co_await leftClusterMarkers(site, stopMarkerPrefix, inUse);
+  co_return parseRemoteStopMarkers(contents);
+}
+
+void onRemoteStopMarker(Site& site, std::function<void()> listener) {
+  onClusterMarker(site, stopMarkerPrefix, std::move(listener));
+}
+
 void publishStopMarkers(Site& site) {
   std::set<std::string> missing, stale;
-  for (const StopMarker& marker : readStopMarkers(site, {})) {
-    for (const Follower& each : marker.containers)
-      missing.insert(std::string(stoppedRecords) + each.id);
-  }
-  site.context.records.eachOfOurs(stoppedRecords, [&](const std::string& key, const auto&) {
-    if (missing.erase(key) == 0) stale.insert(key);
-  });
+  for (const std::string& id : containersIn(leftLocalStopMarkers(site, {})))
+    missing.insert(std::string(orchestrator::stoppedRecords) + id);
+  site.context.records.eachOfOurs(orchestrator::stoppedRecords,
+                                  [&](const std::string& key, const auto&) {
+                                    if (missing.erase(key) == 0) stale.insert(key);
+                                  });
   for (const std::string& key : stale) site.context.records.erase(key);
   for (const std::string& key : missing) site.context.records.put(key, "true");
 }
 
-// The home of a shared volume also stops containers on other nodes.
-bool isStoppedBySnapshot(const Site& site, const catalog::ContainerIndex::Entry& container) {
-  const std::string key = std::string(stoppedRecords) + container.first;
+// The files of an earlier release also list containers on other nodes.
+bool hasStoppedRecord(const Site& site, const catalog::ContainerIndex::Entry& container) {
+  const std::string key = std::string(orchestrator::stoppedRecords) + container.first;
   return std::ranges::any_of(site.context.nodes.nodes(), [&](const cluster::Node& node) {
     return site.context.records.find(node.id, key) != nullptr;
   });
+}
+
+std::vector<std::string> remotelyStoppedContainers(const Site& site) {
+  return containersIn(parseRemoteStopMarkers(listClusterMarkers(site, stopMarkerPrefix)));
 }
 
 }  // namespace storage

@@ -4,12 +4,14 @@
 #include <ranges>
 
 #include "base/json.h"
+#include "storage/jobs/followers.h"
 #include "storage/jobs/stop_markers.h"
 #include "storage/jobs/users.h"
 
 namespace storage {
 
 bool mayHaveStoppedContainers(const Site& site) {
+  if (!remotelyStoppedContainers(site).empty()) return true;
   return std::ranges::any_of(site.volumes.all() | std::views::values, [](const Volume& each) {
     return !each.removed && (each.policy.consistency == labels::Consistency::stop || each.restore ||
                              each.handover || each.loss || !each.restarts.empty());
@@ -17,10 +19,15 @@ bool mayHaveStoppedContainers(const Site& site) {
 }
 
 bool willBeStarted(const Site& site, const std::string& id) {
+  const auto isThisOne = [&](const std::string& each) {
+    return each == id || currentIdOf(site, each) == id;
+  };
+  if (std::ranges::any_of(remotelyStoppedContainers(site), isThisOne)) return true;
+
   const Follower stopped{id, true};
   for (const Volume& each : site.volumes.all() | std::views::values) {
     if (each.removed) continue;
-    if ((each.restore && std::ranges::contains(each.restore->containers, stopped)) ||
+    if ((each.restore && std::ranges::any_of(each.restore->containers, isThisOne, &Follower::id)) ||
         (each.handover && std::ranges::contains(each.handover->containers, stopped)) ||
         (each.loss && std::ranges::contains(each.loss->containers, stopped)))
       return true;
@@ -37,7 +44,7 @@ bool willBeStarted(const Site& site, const std::string& id) {
             (entry->second.running && volume->policy.consistency == labels::Consistency::stop));
   };
   return std::ranges::any_of(namesMountedBy(site, entry->second), mayStartIt) ||
-         isStoppedBySnapshot(site, *entry) ||
+         hasStoppedRecord(site, *entry) ||
          site.context.records.find(entry->second.owner, std::string(wantedRecords) + id);
 }
 

@@ -10,6 +10,7 @@
 #include "labels/decode.h"
 #include "storage/jobs/followers.h"
 #include "storage/jobs/groups.h"
+#include "storage/jobs/shared_users.h"
 #include "storage/jobs/stop_markers.h"
 #include "workloads/orchestrator/model/container_labels.h"
 #include "workloads/volumes/volume_conflicts.h"
@@ -119,7 +120,7 @@ void addToCargo(const Site& site, const catalog::ContainerIndex::Entry& entry, C
   } else {
     const bool isWanted =
         site.context.records.find(facts.owner, std::string(wantedRecords) + id) != nullptr;
-    cargo.containers.push_back({id, facts.running || isWanted || isStoppedBySnapshot(site, entry)});
+    cargo.containers.push_back({id, facts.running || isWanted || hasStoppedRecord(site, entry)});
     obstacle = whyContainerStays(site, entry);
     if (cargo.obstacle.empty()) cargo.lacksSpec = !specOf(site, entry);
   }
@@ -236,7 +237,7 @@ base::Task<> stopUsers(Site& site, std::vector<Volume> volumes, std::vector<Foll
   for (const base::Time until = site.context.loop.now() + tasksStopWithin;;) {
     const std::vector<User> users = co_await usersOf(site, volumes);
     const auto active = std::ranges::find_if(users, &User::isActive);
-    if (active == users.end()) co_return;
+    if (active == users.end()) co_return refuseUnreachableUsers(site, volumes, Use::any);
     // An engine's list can show a container as running just after its stop.
     const bool isExpected =
         active->isTask() || std::ranges::contains(containers, Follower{active->id, true});

@@ -5,7 +5,9 @@
 #include "base/duration.h"
 #include "base/scope_guard.h"
 #include "storage/jobs/followers.h"
+#include "storage/jobs/shared_users.h"
 #include "storage/jobs/stop_markers.h"
+#include "storage/worker/cluster_markers.h"
 
 namespace storage {
 namespace {
@@ -13,32 +15,69 @@ namespace {
 constexpr int pauseAttempts = 4, tooLongAttempts = 2;
 constexpr const char* commandLock = "command";
 
-// The marker keeps only the containers that have failed to start, for the next attempt.
-base::Task<> startMarked(Site& site, StopMarker marker) {
-  const std::string error = co_await errorOf(startFollowers(site, marker.containers));
-  co_await saveStopMarker(site, std::move(marker));
+// The markers keep only the containers that have failed to start, for the next attempt.
+base::Task<> startMarked(Site& site, std::vector<Follower> containers,
+                         std::vector<StopMarker> markers) {
+  std::string error = co_await errorOf(startFollowers(site, containers));
+  for (StopMarker& marker : markers) {
+    std::erase_if(marker.stopped, [&](const Follower& each) {
+      return !std::ranges::contains(containers, each.id, &Follower::id) &&
+             !std::ranges::contains(containers, currentIdOf(site, each.id), &Follower::id);
+    });
+    const std::string unsaved = co_await errorOf(updateStopMarker(site, marker));
+    if (error.empty()) error = unsaved;
+  }
   if (!error.empty()) throw std::runtime_error(error);
 }
 
 // The engine may still be stopping a container, and would end it after its start.
 base::Task<> resumeMarked(Site& site, StopMarker marker) {
   co_await requireOwnRecords(site);
-  if (!marker.isStopping) co_return co_await startMarked(site, std::move(marker));
+  // The successor of a container of this node was started when it was created.
+  const auto isReplaced = [&](const Follower& each) {
+    return !marker.isRemote && currentIdOf(site, each.id) != each.id;
+  };
+  std::erase_if(marker.stopped, isReplaced);
+  std::erase_if(marker.stopping, isReplaced);
 
-  StopMarker stopped = newStopMarker(site);
-  stopped.isStopping = false;
-  stopped.containers = marker.containers;
-  marker.containers = co_await repeatStops(site, stopped.containers);
-  std::erase_if(stopped.containers, [&marker](const Follower& each) {
-    return std::ranges::contains(marker.containers, each);
-  });
-  co_await saveStopMarker(site, stopped);
-  co_await saveStopMarker(site, marker);
-  co_await startMarked(site, std::move(stopped));
-  if (!marker.containers.empty())
+  const std::vector<Follower> repeated = marker.stopping;
+  marker.stopping = co_await repeatStops(site, repeated);
+  for (const Follower& each : repeated) {
+    if (!std::ranges::contains(marker.stopping, each)) marker.stopped.push_back(each);
+  }
+  if (marker.stopping != repeated) co_await updateStopMarker(site, marker);
+
+  std::vector<StopMarker> markers{marker};
+  co_await startMarked(site, marker.stopped, std::move(markers));
+  if (!marker.stopping.empty())
     throw std::runtime_error("cannot start container " +
-                             marker.containers.front().id.substr(0, 12) +
+                             nameOfContainer(site, marker.stopping.front().id) +
                              " again, because its node or engine does not respond");
+}
+
+base::Task<> resumeAllMarked(Site& site, const std::vector<StopMarker>& markers) {
+  std::vector<base::Task<>> tasks;
+  tasks.reserve(markers.size());
+  for (const StopMarker& each : markers) tasks.push_back(resumeMarked(site, each));
+  return runAll(std::move(tasks));
+}
+
+base::Task<> resumeRemoteMarked(Site& site, const std::set<std::string>& inUse) {
+  const std::vector<StopMarker> markers = co_await leftRemoteStopMarkers(site, inUse);
+  co_await resumeAllMarked(site, markers);
+}
+
+base::Task<> stopWriters(Site& site, std::vector<User> writers) {
+  for (auto each = writers.rbegin(); each != writers.rend(); ++each) {
+    const catalog::NodeReply reply = co_await site.context.nodeClient.stop(each->node, each->id);
+    requireDone(reply, "stop container " + each->name);
+  }
+}
+
+// The write proves that the leader has not taken the marker over, and started the containers.
+base::Task<> requireStillStopped(Site& site, std::vector<Volume> volumes, StopMarker remote) {
+  co_await requireUnusedIfShared(site, std::move(volumes), Use::writing);
+  co_await updateStopMarker(site, std::move(remote));
 }
 
 base::Task<> storeResult(base::Task<bool> task, bool& result) {
@@ -121,8 +160,7 @@ Writers::Writers(Site& site)
           site.context,
           {.name = "storage-writers", .resync = std::chrono::minutes(10), .wakesOnNodes = false},
           [this] { return reconcile(); }) {
-  // The end of a restore can leave a marker.
-  site.volumes.onChange([this] { controller_.wake(); });
+  onRemoteStopMarker(site, [this] { controller_.wake(); });
 }
 
 base::Task<milliseconds> Writers::hold(Hold hold, Party& party) {
@@ -165,6 +203,13 @@ base::Task<std::optional<milliseconds>> Writers::pauseOnce(std::vector<Volume> v
   milliseconds limit = milliseconds::max();
   for (const Volume& each : volumes) limit = std::min(limit, each.policy.maxPause);
   const std::vector<User> before = co_await writersOf(site_, volumes);
+  const auto remote =
+      std::ranges::find(before, false, [](const User& each) { return each.node.self; });
+  if (remote != before.end()) {
+    why = "container " + remote->name + " was started on node " + remote->node.name +
+          " during the snapshot";
+    co_return std::nullopt;
+  }
   const std::vector<std::string> paused = runningIds(before);
   bool isStable = false;
   std::optional<milliseconds> took = milliseconds(0);
@@ -200,43 +245,58 @@ base::Task<> Writers::whileStopped(Hold hold, Party& party) {
     return each.policy.consistency != labels::Consistency::stop;
   });
   for (const Volume& each : volumes) stopping_.insert(each.name);
-  StopMarker marker = newStopMarker(site_);
-  markers_.insert(marker.path);
+  std::vector<StopMarker> markers{newLocalStopMarker(site_), newRemoteStopMarker()};
+  StopMarker &local = markers.front(), &remote = markers.back();
+  for (const StopMarker& each : markers) markers_.insert(each.name);
   base::ScopeGuard allowStarts([&] {
     for (const Volume& each : volumes) stopping_.erase(stopping_.find(each.name));
+    allowRemoteStarts(site_, volumes);
   });
   base::ScopeGuard startLater([&] {
-    markers_.erase(marker.path);
+    for (const StopMarker& each : markers) markers_.erase(each.name);
     controller_.wake();
   });
+
+  refuseUnreachableUsers(site_, volumes, Use::writing);
+  co_await delayRemoteStarts(site_, volumes);
   const std::vector<User> writers = co_await writersOf(site_, volumes);
   co_await requireRestartable(site_, writers);
+  std::vector<Follower> containers;
   for (const User& each : writers) {
     if (each.isTask() || each.state == "paused")
       throw std::runtime_error("io.drover.snapshot.consistency=stop cannot stop container " +
                                each.name + ", which is " + (each.isTask() ? "a task" : "paused"));
-    marker.containers.push_back({each.id, true});
+    containers.push_back({each.id, true});
+    (each.node.self ? local : remote).stopping.push_back(containers.back());
   }
-  co_await saveStopMarker(site_, marker);
-  for (auto each = writers.rbegin(); each != writers.rend(); ++each) {
-    const catalog::NodeReply reply = co_await site_.context.nodeClient.stop(each->node, each->id);
-    requireDone(reply, "stop container " + each->name);
+
+  co_await createStopMarker(site_, remote);
+  co_await createStopMarker(site_, local);
+  const std::string unstopped = co_await errorOf(stopWriters(site_, writers));
+  if (!unstopped.empty()) {
+    co_await errorOf(updateStopMarker(site_, remote));
+    throw std::runtime_error(unstopped);
   }
-  marker.isStopping = false;
-  co_await saveStopMarker(site_, marker);
+  for (StopMarker& each : markers) {
+    each.stopped = std::exchange(each.stopping, {});
+    co_await updateStopMarker(site_, each);
+  }
+
   co_await captureTogether(hold, party);
   if (hold.beforeStart) co_await hold.beforeStart();
+  const std::string doubt = co_await errorOf(requireStillStopped(site_, volumes, remote));
   allowStarts.now();
-  co_await startMarked(site_, marker);
+  const std::string error = co_await errorOf(startMarked(site_, std::move(containers), markers));
+  if (!doubt.empty()) throw std::runtime_error(std::string(snapshotDiscarded) + ": " + doubt);
+  if (!error.empty()) throw std::runtime_error(error);
 }
 
-// Finishes what a cancelled snapshot or an earlier process has left.
+// Finishes what a cancelled snapshot, an earlier process or another node has left.
 base::Task<> Writers::reconcile() {
   publishStopMarkers(site_);
-  const std::vector<StopMarker> markers = readStopMarkers(site_, markers_);
   std::vector<base::Task<>> tasks;
-  tasks.reserve(markers.size());
-  for (const StopMarker& each : markers) tasks.push_back(resumeMarked(site_, each));
+  tasks.push_back(resumeAllMarked(site_, leftLocalStopMarkers(site_, markers_)));
+  tasks.push_back(resumeRemoteMarked(site_, markers_));
   co_await runAll(std::move(tasks));
 }
 
