@@ -5,6 +5,8 @@
 #include "storage/jobs/bound_directory.h"
 #include "storage/jobs/home_check.h"
 #include "storage/jobs/lost_volumes.h"
+#include "storage/jobs/shared_users.h"
+#include "storage/jobs/stop_markers.h"
 #include "storage/jobs/target_checks.h"
 
 namespace storage {
@@ -16,6 +18,24 @@ void refuseUnboundTasks(const Site& site, const Volume& volume) {
     if (!node.self && !(node.up && (volume.isExternal || volume.policy.isShared))) continue;
     for (const auto* user : recordedUsersOn(site, node.id, volume.name))
       refuseUnboundTask(site, *user, volume);
+  }
+}
+
+// A shared volume gets a new home while this node is cut off. That one ends the restore, and may
+// have started a container before this node has stopped it. The write proves that the view is
+// current.
+base::Task<> requireSameHome(Site& site, std::vector<Volume> volumes,
+                             std::vector<Follower> stopped) {
+  const Directory::Change confirm = [&site](Volume& each) { return site.isHome(each); };
+  for (const Volume& each : volumes) {
+    if (!each.policy.isShared) continue;
+    const bool isHome = co_await site.volumes.update(each.id, confirm);
+    if (isHome) continue;
+    StopMarker marker = newRemoteStopMarker();
+    marker.stopping = std::move(stopped);
+    co_await createStopMarker(site, std::move(marker));
+    throw base::ApiError(
+        409, "volume " + each.name + " has a new home, because this one was unreachable");
   }
 }
 
@@ -114,6 +134,7 @@ base::Task<> Rollbacks::rehearse(std::vector<RestoreSource> sources) {
 base::Task<> Rollbacks::rehearsePart(Party& party, std::string request) {
   Job job;
   Part part = partOf(job, party, request);
+  refuseUnreachableUsers(site_, volumesOf(part), Use::any);
   base::KeyedLock::Guard repositories;
   co_await party.inTurn(site_.locks.acquireInto(repositories, snapshotLock, part.ids));
   const base::KeyedLock::Guard staging = co_await site_.locks.acquire(stagingLock, part.ids);
@@ -191,6 +212,7 @@ std::vector<Volume> Rollbacks::volumesOf(const Part& part) const {
 
 // The containers still run.
 base::Task<> Rollbacks::checkUsers(Part& part) {
+  refuseUnreachableUsers(site_, volumesOf(part), Use::any);
   for (const Volume& each : volumesOf(part)) refuseUnboundTasks(site_, each);
   const std::vector<User> users = co_await usersOf(site_, volumesOf(part));
   for (const User& each : users) refuseTaskAbove(each, volumesOf(part));
@@ -253,10 +275,14 @@ base::Task<> Rollbacks::stopContainers(Part& part) {
     const bool isBegun =
         co_await site_.volumes.update(volumes[i].id, begin, catalog::Wait::allNodes);
     if (!isBegun) throw base::ApiError(409, "volume " + volumes[i].name + " has changed meanwhile");
+    // The gate would refuse starts with the error of an earlier restore.
+    site_.reports.setError(volumes[i].id, "restore", "");
     std::ranges::copy(restore.containers, std::back_inserter(containers));
   }
   part.job.progress = "Stopping the containers";
-  co_await stopUsers(site_, volumes, std::move(containers));
+  const std::string error = co_await errorOf(stopUsers(site_, volumes, containers));
+  co_await requireSameHome(site_, volumes, std::move(containers));
+  if (!error.empty()) throw std::runtime_error(error);
 }
 
 // A sync would overwrite the replica of a lost volume, so that is saved as it is.
