@@ -2,9 +2,11 @@
 
 #include <filesystem>
 #include <fstream>
+#include <sstream>
 
 #include "base/duration.h"
 #include "base/scope_guard.h"
+#include "storage/worker/cluster_markers.h"
 #include "storage/worker/markers.h"
 
 namespace storage {
@@ -20,6 +22,31 @@ Arguments commandOfExec(const rapidjson::Value& exec) {
   return command;
 }
 
+// Returns a line with the node and the container for each `post` of these containers.
+std::string owedHooksOf(const std::vector<User>& users) {
+  std::string owed;
+  for (const User& each : users) {
+    if (!labels::snapshotHooksOf(each.labels).post.empty())
+      owed.append(each.node.id.text()).append(" ").append(each.id).append("\n");
+  }
+  return owed;
+}
+
+base::Task<> noteFailure(base::Task<> hook, User user, std::vector<User>& failed) {
+  const std::string error = co_await errorOf(std::move(hook));
+  if (error.empty()) co_return;
+  failed.push_back(std::move(user));
+  throw std::runtime_error(error);
+}
+
+// Throws unless this node has held the marker throughout the snapshot.
+base::Task<> releaseHooks(Site& site, std::string marker, std::vector<User> failed) {
+  const bool isHeld = co_await updateClusterMarker(site, std::move(marker), owedHooksOf(failed));
+  if (!isHeld)
+    throw std::runtime_error(
+        "this node was unreachable, so another node has run io.drover.snapshot.post");
+}
+
 }  // namespace
 
 SnapshotHooks::SnapshotHooks(Site& site)
@@ -27,27 +54,42 @@ SnapshotHooks::SnapshotHooks(Site& site)
       controller_(
           site.context,
           {.name = "storage-hooks", .resync = std::chrono::minutes(10), .wakesOnNodes = false},
-          [this] { return reconcile(); }) {}
+          [this] { return reconcile(); }) {
+  onClusterMarker(site, hookMarkers, [this] { controller_.wake(); });
+}
 
+// A cluster marker records the hooks on other nodes. It keeps one that has failed for another
+// attempt, because its node may have been unreachable.
 base::Task<> SnapshotHooks::around(std::vector<Volume> volumes, base::Task<> work) {
   std::vector<User> users = co_await writersOf(site_, std::move(volumes));
   std::erase_if(users, [](const User& each) { return each.state != "running"; });
-  std::string owed;
-  for (const User& each : users) {
-    if (!labels::snapshotHooksOf(each.labels).post.empty())
-      owed.append(each.node.id.text()).append(" ").append(each.id).append("\n");
-  }
-  const std::string marker = newMarker(site_.directory, hookMarkers);
-  markers_.insert(marker);
+  std::vector<User> local, remote, failed;
+  for (const User& each : users) (each.node.self ? local : remote).push_back(each);
+  const std::string owed = owedHooksOf(local), owedRemotely = owedHooksOf(remote);
+  const std::string file = newMarker(site_.directory, hookMarkers);
+  const std::string clusterMarker = newClusterMarker(hookMarkers);
+  markers_.insert(file);
+  markers_.insert(clusterMarker);
   const base::ScopeGuard finishLater([&] {
-    markers_.erase(marker);
-    if (!owed.empty()) controller_.wake();
+    markers_.erase(file);
+    markers_.erase(clusterMarker);
+    if (!owed.empty() || !owedRemotely.empty()) controller_.wake();
   });
-  if (!owed.empty()) co_await writeMarker(site_.context.loop, marker, owed);
+  co_await createClusterMarker(site_, clusterMarker, owedRemotely);
+  if (!owed.empty()) co_await writeMarker(site_.context.loop, file, owed);
+
   std::string error = co_await errorOf(runAllHooks(users, true));
   if (error.empty()) error = co_await errorOf(std::move(work));
-  const std::string afterwards = co_await errorOf(runAllHooks(users, false));
-  if (!owed.empty()) std::filesystem::remove(marker);
+  std::vector<base::Task<>> posts;
+  posts.push_back(runAllHooks(local, false));
+  for (const User& each : remote) posts.push_back(noteFailure(runHook(each, false), each, failed));
+  const std::string afterwards = co_await errorOf(runAll(std::move(posts)));
+  if (!owed.empty()) std::filesystem::remove(file);
+
+  if (!owedRemotely.empty()) {
+    const std::string doubt = co_await errorOf(releaseHooks(site_, clusterMarker, failed));
+    if (!doubt.empty() && error.empty()) error = std::string(snapshotDiscarded) + ": " + doubt;
+  }
   if (error.empty()) error = afterwards;
   if (!error.empty()) throw std::runtime_error(error);
 }
@@ -112,13 +154,33 @@ base::Task<> SnapshotHooks::runOwed(std::string node, std::string container) {
   site_.reports.notify("snapshot-failed", "after an interrupted snapshot, " + error);
 }
 
+// A hook that has to wait does not delay the others.
 base::Task<> SnapshotHooks::reconcile() {
-  const std::vector<std::string> markers = leftMarkers(site_.directory, hookMarkers, markers_);
-  for (const std::string& marker : markers) {
-    std::ifstream file(marker);
-    for (std::string node, container; file >> node >> container;) co_await runOwed(node, container);
-    std::filesystem::remove(marker);
+  std::string error;
+  const auto runLines = [&](std::istream& lines) -> base::Task<std::string> {
+    std::string left;
+    for (std::string node, container; lines >> node >> container;) {
+      std::string why = co_await errorOf(runOwed(node, container));
+      if (why.empty()) continue;
+      left.append(node).append(" ").append(container).append("\n");
+      error = std::move(why);
+    }
+    co_return left;
+  };
+  const std::vector<std::string> files = leftMarkers(site_.directory, hookMarkers, markers_);
+  for (const std::string& path : files) {
+    std::ifstream file(path);
+    const std::string left = co_await runLines(file);
+    if (left.empty()) std::filesystem::remove(path);
+    if (!left.empty()) co_await writeMarker(site_.context.loop, path, left);
   }
+  const ClusterMarkers markers = co_await leftClusterMarkers(site_, hookMarkers, markers_);
+  for (const auto& each : markers) {
+    std::istringstream lines(each.second);
+    const std::string left = co_await runLines(lines);
+    co_await updateClusterMarker(site_, each.first, left);
+  }
+  if (!error.empty()) throw std::runtime_error(error);
 }
 
 }  // namespace storage
