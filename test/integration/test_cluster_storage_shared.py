@@ -1,6 +1,7 @@
 """Shared volumes, whose containers run on any node."""
 
 import time
+from concurrent.futures import ThreadPoolExecutor, wait
 
 import pytest
 
@@ -99,3 +100,193 @@ def test_a_shared_volume_starts_the_containers_of_other_nodes_again(site, tmp_pa
         began = {name: at for name, at in began.items() if writers[name] is nodes["running"]}
     eventually(lambda: all(started_at(writers[name], name) != at for name, at in began.items()), "they start again", 90)
     assert [state(node, name) for name, node in writers.items()] == ["running"] * 2
+
+
+STOPS = {"shared": "true", "snapshot.consistency": "stop", "snapshot.schedule": "off"}
+RESCHEDULED = {"reschedule": "on-node-failure"}
+# The writer that is stopped last waits for the file `go`, which holds the operation with the others stopped.
+LAST_WAITS = ("trap 'echo >>/data/stops; [ $(wc -l </data/stops) -lt $(ls /data/up-* | wc -l) ] && exit; "
+              "touch /data/stopping; until [ -e /data/go ]; do sleep 0.1; done; exit' TERM")  # fmt: skip
+
+
+def shared_volume(site, folder, policy=STOPS):
+    app = bound_volume(site, folder, policy)
+    app.awaits(bool, "it is listed")
+    return app
+
+
+def writer(app, folder, node, policy=None, trap=LAST_WAITS):
+    """Runs a container that prefers the node, and returns its name."""
+    name = app.site.name("writer")
+    wanted = labels({"constraint.soft": f"node.name == {node.name}", **(policy or {})})
+    script = f"{trap}; touch /data/up-{name}; while true; do sleep 0.1; done"
+    app.site.docker("run", "-d", "--init", "--name", name, "--stop-timeout=120", *wanted, "-v", f"{app.name}:/data",
+                    "busybox", "sh", "-c", script)  # fmt: skip
+    eventually((folder / f"up-{name}").exists, "it handles SIGTERM")
+    eventually(lambda: all(name in each.containers() for each in app.site.up), "all nodes list it")
+    assert node.has(name)
+    return name
+
+
+def held_operation(app, folder, operation):
+    """Starts the operation, and returns its job when all writers but one have stopped."""
+    job = app.do(operation, "--detach", *(["-f"] if operation == "restore" else [])).strip()
+    eventually((folder / "stopping").exists, "the last writer is being stopped")
+    return job
+
+
+def runs(site, name):
+    return any(state(node, name) == "running" for node in site.up)
+
+
+def await_whole(site):
+    eventually(lambda: all(set(each.states().values()) == {"ready"} for each in site.nodes), "all nodes see each other")
+
+
+def test_a_writer_whose_droverd_is_down_prevents_a_rollback_and_a_snapshot(site, tmp_path):
+    app = shared_volume(site, tmp_path)
+    (tmp_path / "file").write_text("old")
+    snapshot = app.snapshot()
+    (tmp_path / "file").write_text("new")
+    away, idle = site.others(app.home)
+    name = writer(app, tmp_path, away, trap="true")
+    site.kill(away)
+    site.await_down(away)
+    for command in (("restore", "-f"), ("snapshot",)):
+        error = app.refuses(*command)
+        assert name in error and f"docker node rm --force {away.name}" in error
+    assert (tmp_path / "file").read_text() == "new"
+    assert app.ids() == [snapshot]
+
+    away.start()
+    site.await_ready(away)
+    site.kill(idle)
+    site.await_down(idle)
+    eventually(lambda: app.home.states().get(away.name) == "ready", "the home sees the writer's node")
+    app.do("restore", "-f")
+    assert (tmp_path / "file").read_text() == "old"
+    assert state(away, name) == "running"
+
+
+@pytest.mark.parametrize("operation, fault", [("snapshot", "crash"), ("snapshot", "kill"), ("restore", "crash")])
+def test_the_writers_start_again_without_the_home(site, tmp_path, operation, fault):
+    app = shared_volume(site, tmp_path)
+    home = app.home
+    app.snapshot()
+    remote = {writer(app, tmp_path, node): node for node in site.others(home)}
+    own = writer(app, tmp_path, home, RESCHEDULED)
+    began = {name: started_at(node, name) for name, node in remote.items()}
+    held_operation(app, tmp_path, operation)
+    getattr(site, fault)(home)
+    (tmp_path / "go").touch()
+    eventually(lambda: all(started_at(remote[name], name) != at and runs(site, name) for name, at in began.items()),
+               "the writers on the other nodes start again", 120)  # fmt: skip
+    if fault == "crash":
+        eventually(lambda: runs(site, own), "the home's writer runs on another node", 120)
+        site.boot()
+
+    # The home that returns must not start a container that a user has stopped since.
+    stopped, running = remote
+    site.docker("kill", stopped)
+    before = started_at(remote[running], running)
+    home.start()
+    site.await_ready(home)
+    markers = home.directory / "state/storage"
+    eventually(lambda: not any(markers.glob("stopped-*")) and runs(site, own), "the home has caught up", 120)
+    assert (state(remote[stopped], stopped), started_at(remote[running], running)) == ("exited", before)
+    app.awaits(lambda status: "restore" not in status["LastError"], "no error of the rollback remains", 120)
+
+
+@pytest.mark.parametrize("operation", ["snapshot", "restore"])
+def test_the_successor_of_a_stopped_writer_is_started(site, tmp_path, operation):
+    app = shared_volume(site, tmp_path)
+    home = app.home
+    app.snapshot()
+    writers = {writer(app, tmp_path, node, RESCHEDULED): node for node in site.others(home)}
+    job = held_operation(app, tmp_path, operation)
+    (name,) = (name for name, node in writers.items() if state(node, name) == "exited")
+    lost = writers[name]
+    eventually(lambda: all(each.containers()[name][1].startswith("Exited") for each in site.nodes), "all nodes know")
+    site.crash(lost)
+    eventually(lambda: any(state(each, name) == "created" for each in site.others(lost)), "it is created elsewhere")
+    site.docker("container", "prune", "--force")
+    (tmp_path / "go").touch()
+    assert site.job(job)["Error"] == ""
+    assert all(runs(site, each) for each in writers)
+
+
+def test_a_start_on_another_node_waits_for_the_snapshot(site, tmp_path):
+    app = shared_volume(site, tmp_path)
+    writers = {writer(app, tmp_path, node): node for node in site.others(app.home)}
+    job = held_operation(app, tmp_path, "snapshot")
+    (name,) = (name for name, node in writers.items() if state(node, name) == "exited")
+    with ThreadPoolExecutor() as pool:
+        start = pool.submit(writers[name].docker, "start", name, timeout=120)
+        assert not wait([start], timeout=2).done
+        (tmp_path / "go").touch()
+        start.result()
+    assert site.job(job)["Error"] == ""
+    assert all(runs(site, each) for each in writers)
+
+
+def test_a_writer_that_its_engine_starts_fails_the_snapshot(site, tmp_path):
+    app = shared_volume(site, tmp_path)
+    writers = {writer(app, tmp_path, node): node for node in site.others(app.home)}
+    job = held_operation(app, tmp_path, "snapshot")
+    (name,) = (name for name, node in writers.items() if state(node, name) == "exited")
+    writers[name].direct.docker("start", name)
+    (tmp_path / "go").touch()
+    assert f"container {name} was started on node {writers[name].name}" in site.job(job)["Error"]
+    assert app.ids() == []
+    eventually(lambda: all(runs(site, each) for each in writers), "they run")
+
+
+def test_the_leader_runs_the_post_hook_of_a_home_that_is_cut_off(site, tmp_path):
+    app = shared_volume(site, tmp_path, STOPS | {"snapshot.consistency": "none"})
+    home = app.home
+    hooks = {"snapshot.pre": "touch /data/locked", "snapshot.post": "rm -f /data/locked"}
+    writer(app, tmp_path, site.others(home)[0], hooks, trap="true")
+    slow = {"snapshot.pre": "until [ -e /data/go ]; do sleep 0.1; done", "snapshot.hook-timeout": "5m"}
+    writer(app, tmp_path, home, slow, trap="true")
+    job = app.do("snapshot", "--detach").strip()
+    eventually((tmp_path / "locked").exists, "the application is locked")
+    eventually(lambda: not any(each.direct.get(f"/containers/{name}/json").json()["ExecIDs"]
+                               for each in site.others(home) for name in each.direct.docker("ps", "-q").split()),
+               "the hook has ended")  # fmt: skip
+    site.cut(home)
+    eventually(lambda: not (tmp_path / "locked").exists(), "the application is unlocked")
+    site.mend(home)
+    await_whole(site)
+    (tmp_path / "go").touch()
+    assert site.job(job)["Error"].startswith("the snapshot was discarded")
+    assert app.ids() == []
+
+
+@pytest.mark.parametrize("operation", ["snapshot", "restore"])
+def test_a_home_that_was_cut_off_leaves_no_writer_stopped(site, tmp_path, operation):
+    app = shared_volume(site, tmp_path)
+    app.snapshot()
+    # Writers are stopped in the reverse order of their nodes' IDs.
+    ids = {each: site.docker("node", "inspect", "--format", "{{.ID}}", each.name) for each in site.nodes}
+    home, other = app.home, min(site.nodes, key=ids.get)
+    if home is other:
+        site.cut(home)
+        site.await_down(home)
+        app.awaits(lambda status: status["Home"] != home.name, "another node is the home", 120)
+        site.mend(home)
+        await_whole(site)
+        home = app.home
+        app.snapshot()
+    later = writer(app, tmp_path, other, trap="trap exit TERM")
+    held = "trap 'touch /data/stopping; until [ -e /data/go ]; do sleep 0.1; done; exit' TERM"
+    first = writer(app, tmp_path, home, trap=held)
+    began = started_at(other, later)
+    job = held_operation(app, tmp_path, operation)
+    assert started_at(other, later) == began and runs(site, later)
+    site.cut(home)
+    eventually(lambda: started_at(other, later) != began and runs(site, later), "the leader has taken over", 120)
+    site.mend(home)
+    await_whole(site)
+    (tmp_path / "go").touch()
+    assert "unreachable" in site.job(job)["Error"]
+    eventually(lambda: runs(site, later) and runs(site, first), "both run", 120)
