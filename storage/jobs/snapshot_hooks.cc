@@ -39,6 +39,20 @@ base::Task<> noteFailure(base::Task<> hook, User user, std::vector<User>& failed
   throw std::runtime_error(error);
 }
 
+using OwedHook = std::function<base::Task<>(std::string node, std::string container)>;
+
+// Returns the lines of the hooks that cannot run yet, and sets `error` to the last reason.
+base::Task<std::string> runOwedHooks(const OwedHook& run, std::istream& lines, std::string& error) {
+  std::string left;
+  for (std::string node, container; lines >> node >> container;) {
+    std::string why = co_await errorOf(run(node, container));
+    if (why.empty()) continue;
+    left.append(node).append(" ").append(container).append("\n");
+    error = std::move(why);
+  }
+  co_return left;
+}
+
 // Throws unless this node has held the marker throughout the snapshot.
 base::Task<> releaseHooks(Site& site, std::string marker, std::vector<User> failed) {
   const bool isHeld = co_await updateClusterMarker(site, std::move(marker), owedHooksOf(failed));
@@ -154,30 +168,20 @@ base::Task<> SnapshotHooks::runOwed(std::string node, std::string container) {
   site_.reports.notify("snapshot-failed", "after an interrupted snapshot, " + error);
 }
 
-// A hook that has to wait does not delay the others.
 base::Task<> SnapshotHooks::reconcile() {
   std::string error;
-  const auto runLines = [&](std::istream& lines) -> base::Task<std::string> {
-    std::string left;
-    for (std::string node, container; lines >> node >> container;) {
-      std::string why = co_await errorOf(runOwed(node, container));
-      if (why.empty()) continue;
-      left.append(node).append(" ").append(container).append("\n");
-      error = std::move(why);
-    }
-    co_return left;
-  };
+  const OwedHook run = std::bind_front(&SnapshotHooks::runOwed, this);
   const std::vector<std::string> files = leftMarkers(site_.directory, hookMarkers, markers_);
   for (const std::string& path : files) {
     std::ifstream file(path);
-    const std::string left = co_await runLines(file);
+    const std::string left = co_await runOwedHooks(run, file, error);
     if (left.empty()) std::filesystem::remove(path);
     if (!left.empty()) co_await writeMarker(site_.context.loop, path, left);
   }
   const ClusterMarkers markers = co_await leftClusterMarkers(site_, hookMarkers, markers_);
   for (const auto& each : markers) {
     std::istringstream lines(each.second);
-    const std::string left = co_await runLines(lines);
+    const std::string left = co_await runOwedHooks(run, lines, error);
     co_await updateClusterMarker(site_, each.first, left);
   }
   if (!error.empty()) throw std::runtime_error(error);
