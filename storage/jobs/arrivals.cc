@@ -230,7 +230,8 @@ base::Task<std::string> Arrivals::bringContainers(std::vector<Follower>& contain
     base::Result<std::string> successor =
         co_await site_.orchestrator.healing.followVolume(each.id, each.ran);
     if (successor.ok()) {
-      each.id = std::move(successor.value());
+      // A failover can overtake an unfinished move, whose successor is then replaced as well.
+      each.id = currentIdOf(site_, std::move(successor.value()));
       const catalog::NodeReply reply =
           co_await site_.context.nodeClient.inspect(catalog::NodeClient::here(), each.id);
       // One that was started just now must not get a second chance if it has failed at once.
