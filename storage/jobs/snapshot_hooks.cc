@@ -6,6 +6,7 @@
 
 #include "base/duration.h"
 #include "base/scope_guard.h"
+#include "storage/jobs/unconfirmed_snapshots.h"
 #include "storage/worker/cluster_markers.h"
 #include "storage/worker/markers.h"
 

@@ -2,8 +2,8 @@
 
 #include "base/wall_clock.h"
 #include "storage/jobs/home_check.h"
+#include "storage/jobs/unconfirmed_snapshots.h"
 #include "storage/model/loss.h"
-#include "storage/worker/cluster_markers.h"
 
 namespace storage {
 namespace {
@@ -24,16 +24,6 @@ base::Task<> prepareFirstRepositories(Site& site, std::vector<Volume> volumes,
     if (!std::ranges::contains(ids, each.id) || site.reports.of(each).lastSnapshot != 0) continue;
     for (const std::string& node : each.nodesWith(Role::replica))
       co_await errorOf(discardResult(prepareRepository(site, each, node)));
-  }
-}
-
-base::Task<> discardSnapshot(Site& site, std::vector<std::string> volumeIds, std::string id) {
-  for (const std::string& volume : volumeIds) {
-    SnapshotList saved;
-    std::vector<std::string> warnings;
-    co_await listSnapshots(site, site.volumes.get(volume), Places::nodes, saved, warnings);
-    std::erase_if(saved, [&id](const Snapshot& each) { return each.id != id; });
-    co_await forgetSnapshots(site, volume, std::move(saved));
   }
 }
 
@@ -194,12 +184,8 @@ base::Task<> Snapshots::takePart(Progress progress, Party& party, std::string re
     co_await dumps_.save(part.group.front(), storedFor(site_, part.group.front(), part.snapshot),
                          part.progress);
   } else {
-    const std::string error = co_await errorOf(hooks_.around(part.group, capture(part, party)));
-    if (error.starts_with(snapshotDiscarded)) {
-      part.savings.clear();
-      co_await discardSnapshot(site_, part.ids, part.snapshot.id);
-    }
-    if (!error.empty()) throw std::runtime_error(error);
+    co_await captureOrDiscard(site_, part.snapshot.id, part.group,
+                              hooks_.around(part.group, capture(part, party)));
   }
   // Syncs go on while restic reads the replicas, which apply them afterwards.
   held.keepOnlyRepositories();

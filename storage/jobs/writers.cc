@@ -7,7 +7,7 @@
 #include "storage/jobs/followers.h"
 #include "storage/jobs/shared_users.h"
 #include "storage/jobs/stop_markers.h"
-#include "storage/worker/cluster_markers.h"
+#include "storage/jobs/unconfirmed_snapshots.h"
 
 namespace storage {
 namespace {
@@ -65,6 +65,11 @@ base::Task<> resumeAllMarked(Site& site, const std::vector<StopMarker>& markers)
 base::Task<> resumeRemoteMarked(Site& site, const std::set<std::string>& inUse) {
   const std::vector<StopMarker> markers = co_await leftRemoteStopMarkers(site, inUse);
   co_await resumeAllMarked(site, markers);
+}
+
+base::Task<> discardLeftSnapshots(Site& site, catalog::Controller& controller) {
+  const bool mayBeMore = co_await discardUnconfirmedSnapshots(site);
+  if (mayBeMore) controller.wakeAfter(std::chrono::seconds(1));
 }
 
 base::Task<> stopWriters(Site& site, std::vector<User> writers) {
@@ -297,6 +302,7 @@ base::Task<> Writers::reconcile() {
   std::vector<base::Task<>> tasks;
   tasks.push_back(resumeAllMarked(site_, leftLocalStopMarkers(site_, markers_)));
   tasks.push_back(resumeRemoteMarked(site_, markers_));
+  tasks.push_back(discardLeftSnapshots(site_, controller_));
   co_await runAll(std::move(tasks));
 }
 

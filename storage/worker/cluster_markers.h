@@ -13,9 +13,6 @@
 
 namespace storage {
 
-// The start of the error of a snapshot that is discarded, because a writer may have run during it.
-inline constexpr const char* snapshotDiscarded = "the snapshot was discarded";
-
 // The contents of markers, by name.
 using ClusterMarkers = std::map<std::string, std::string>;
 
