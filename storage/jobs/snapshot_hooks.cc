@@ -6,6 +6,8 @@
 
 #include "base/duration.h"
 #include "base/scope_guard.h"
+#include "storage/jobs/followers.h"
+#include "storage/jobs/stopped_containers.h"
 #include "storage/jobs/unconfirmed_snapshots.h"
 #include "storage/worker/cluster_markers.h"
 #include "storage/worker/markers.h"
@@ -15,6 +17,11 @@ namespace {
 
 constexpr const char* hookMarkers = "hooks-";
 constexpr milliseconds checkPreEvery(250);
+// In place of a node: the hook is owed only to a container that replaces this one.
+constexpr const char* onlySuccessor = "successor";
+// A hook waits with this error for a container that a user has stopped.
+constexpr const char* awaitsStart = "the container is stopped";
+constexpr std::chrono::seconds checkStoppedContainerEvery(30);
 
 Arguments commandOfExec(const rapidjson::Value& exec) {
   const rapidjson::Value& process = base::child(exec, "ProcessConfig");
@@ -24,20 +31,39 @@ Arguments commandOfExec(const rapidjson::Value& exec) {
 }
 
 // Returns a line with the node and the container for each `post` of these containers.
-std::string owedHooksOf(const std::vector<User>& users) {
+std::string owedHooksOf(const std::vector<User>& users, const char* node = nullptr) {
   std::string owed;
   for (const User& each : users) {
-    if (!labels::snapshotHooksOf(each.labels).post.empty())
-      owed.append(each.node.id.text()).append(" ").append(each.id).append("\n");
+    if (labels::snapshotHooksOf(each.labels).post.empty()) continue;
+    owed.append(node ? node : each.node.id.text()).append(" ").append(each.id).append("\n");
   }
   return owed;
 }
 
-base::Task<> noteFailure(base::Task<> hook, User user, std::vector<User>& failed) {
+// Whether the command itself has failed, rather than the attempt to run it.
+bool isCommandError(const std::string& error) {
+  return error.starts_with("io.drover.snapshot.");
+}
+
+base::Task<> noteIfOwed(base::Task<> hook, User user, std::vector<User>& owed) {
   const std::string error = co_await errorOf(std::move(hook));
   if (error.empty()) co_return;
-  failed.push_back(std::move(user));
+  if (!isCommandError(error)) owed.push_back(std::move(user));
   throw std::runtime_error(error);
+}
+
+base::Task<> saveOwedHooks(Site& site, std::string path, std::string owed) {
+  if (owed.empty()) std::filesystem::remove(path);
+  if (!owed.empty()) co_await writeMarker(site.context.loop, std::move(path), std::move(owed));
+}
+
+// A `post` of an earlier snapshot would undo the `pre` of this one.
+bool isInSnapshot(const Site& site, const catalog::ContainerIndex::Container& container) {
+  return std::ranges::any_of(namesMountedBy(site, container), [&site](const std::string& name) {
+    const Volume* volume = site.volumes.named(name);
+    return volume && site.locks.isHeld(snapshotLock, volume->id) &&
+           site.locks.isHeld(captureLock, volume->id);
+  });
 }
 
 using OwedHook = std::function<base::Task<>(std::string node, std::string container)>;
@@ -49,14 +75,14 @@ base::Task<std::string> runOwedHooks(const OwedHook& run, std::istream& lines, s
     std::string why = co_await errorOf(run(node, container));
     if (why.empty()) continue;
     left.append(node).append(" ").append(container).append("\n");
-    error = std::move(why);
+    if (why != awaitsStart) error = std::move(why);
   }
   co_return left;
 }
 
 // Throws unless this node has held the marker throughout the snapshot.
-base::Task<> releaseHooks(Site& site, std::string marker, std::vector<User> failed) {
-  const bool isHeld = co_await updateClusterMarker(site, std::move(marker), owedHooksOf(failed));
+base::Task<> releaseHooks(Site& site, std::string marker, std::string owed) {
+  const bool isHeld = co_await updateClusterMarker(site, std::move(marker), std::move(owed));
   if (!isHeld)
     throw std::runtime_error(
         "this node was unreachable, so another node has run io.drover.snapshot.post");
@@ -73,14 +99,17 @@ SnapshotHooks::SnapshotHooks(Site& site)
   onClusterMarker(site, hookMarkers, [this] { controller_.wake(); });
 }
 
-// A cluster marker records the hooks on other nodes. It keeps one that has failed for another
-// attempt, because its node may have been unreachable.
+// A file records the hooks on this node, which must also run without a quorum. A cluster marker
+// records those on other nodes, and those of the containers that would replace this node's.
 base::Task<> SnapshotHooks::around(std::vector<Volume> volumes, base::Task<> work) {
-  std::vector<User> users = co_await writersOf(site_, std::move(volumes));
+  std::vector<User> users = co_await writersOf(site_, volumes);
   std::erase_if(users, [](const User& each) { return each.state != "running"; });
-  std::vector<User> local, remote, failed;
+  std::vector<User> local, remote;
   for (const User& each : users) (each.node.self ? local : remote).push_back(each);
-  const std::string owed = owedHooksOf(local), owedRemotely = owedHooksOf(remote);
+  const std::string owed = owedHooksOf(local);
+  std::string replicated = owedHooksOf(remote);
+  if (site_.context.leadership.hasQuorum()) replicated += owedHooksOf(local, onlySuccessor);
+
   const std::string file = newMarker(site_.directory, hookMarkers);
   const std::string clusterMarker = newClusterMarker(hookMarkers);
   markers_.insert(file);
@@ -88,22 +117,28 @@ base::Task<> SnapshotHooks::around(std::vector<Volume> volumes, base::Task<> wor
   const base::ScopeGuard finishLater([&] {
     markers_.erase(file);
     markers_.erase(clusterMarker);
-    if (!owed.empty() || !owedRemotely.empty()) controller_.wake();
+    if (!owed.empty() || !replicated.empty()) controller_.wake();
   });
-  co_await createClusterMarker(site_, clusterMarker, owedRemotely);
-  if (!owed.empty()) co_await writeMarker(site_.context.loop, file, owed);
+  co_await createClusterMarker(site_, clusterMarker, replicated);
+  co_await saveOwedHooks(site_, file, owed);
 
   std::string error = co_await errorOf(runAllHooks(users, true));
   if (error.empty()) error = co_await errorOf(std::move(work));
+  std::vector<User> leftLocal, leftRemote;
   std::vector<base::Task<>> posts;
-  posts.push_back(runAllHooks(local, false));
-  for (const User& each : remote) posts.push_back(noteFailure(runHook(each, false), each, failed));
+  posts.reserve(users.size());
+  for (const User& each : users)
+    posts.push_back(
+        noteIfOwed(runHook(each, false), each, each.node.self ? leftLocal : leftRemote));
   const std::string afterwards = co_await errorOf(runAll(std::move(posts)));
-  if (!owed.empty()) std::filesystem::remove(file);
+  co_await errorOf(saveOwedHooks(site_, file, owedHooksOf(leftLocal)));
 
-  if (!owedRemotely.empty()) {
-    const std::string doubt = co_await errorOf(releaseHooks(site_, clusterMarker, failed));
-    if (!doubt.empty() && error.empty()) error = std::string(snapshotDiscarded) + ": " + doubt;
+  if (!replicated.empty()) {
+    const std::string doubt =
+        co_await errorOf(releaseHooks(site_, clusterMarker, owedHooksOf(leftRemote)));
+    if (!doubt.empty() &&
+        std::ranges::any_of(volumes, [](const Volume& each) { return each.policy.isShared; }))
+      error = std::string(snapshotDiscarded) + ": " + doubt;
   }
   if (error.empty()) error = afterwards;
   if (!error.empty()) throw std::runtime_error(error);
@@ -147,16 +182,30 @@ base::Task<> SnapshotHooks::awaitPre(User user, std::vector<std::string> execs) 
   }
 }
 
+// What `pre` has done can be in the volume, so the hook is also owed to a successor, and to a
+// container that is stopped. It throws for as long as the hook has to wait.
 base::Task<> SnapshotHooks::runOwed(std::string node, std::string container) {
+  const std::string recorded = std::exchange(container, currentIdOf(site_, container));
+  const catalog::ContainerIndex::Entry* entry = site_.context.index.find(container).entry;
+  const std::string owner(entry ? entry->second.owner.text() : "");
+  if (container != recorded) node = owner;
+  if (node == onlySuccessor && entry) site_.peers.reachable(owner);
   if (!site_.peers.find(node)) co_return;
+  if (entry && isInSnapshot(site_, entry->second))
+    throw std::runtime_error("another snapshot of container " + nameOfContainer(site_, container) +
+                             " is being taken");
+
   User user{site_.peers.reachable(node), container, "", "running", {}, 0, {}};
   const catalog::NodeReply reply = co_await site_.context.nodeClient.inspect(user.node, container);
   if (reply.status == 404) co_return;
   requireDone(reply, "inspect a container");
   const rapidjson::Document json = base::parseJson(reply.body);
   const rapidjson::Value& state = base::child(json, "State");
-  if (!base::isTrue(state, "Running")) co_return;
   user.name = base::text(json, "Name").substr(1);
+  if (!base::isTrue(state, "Running"))
+    throw std::runtime_error(willBeStarted(site_, container)
+                                 ? "container " + user.name + " has not started again yet"
+                                 : awaitsStart);
   if (base::isTrue(state, "Paused"))
     throw std::runtime_error("container " + user.name + " is paused");
   const std::map<std::string, std::string> given =
@@ -165,6 +214,7 @@ base::Task<> SnapshotHooks::runOwed(std::string node, std::string container) {
   co_await awaitPre(user, base::texts(json, "ExecIDs"));
   const std::string error = co_await errorOf(runHook(user, false));
   if (error.empty()) co_return;
+  if (!isCommandError(error)) throw std::runtime_error(error);
   site_.context.log.warn("cannot finish an interrupted snapshot", {{"reason", error}});
   site_.reports.notify("snapshot-failed", "after an interrupted snapshot, " + error);
 }
@@ -176,14 +226,15 @@ base::Task<> SnapshotHooks::reconcile() {
   for (const std::string& path : files) {
     std::ifstream file(path);
     const std::string left = co_await runOwedHooks(run, file, error);
-    if (left.empty()) std::filesystem::remove(path);
-    if (!left.empty()) co_await writeMarker(site_.context.loop, path, left);
+    if (!left.empty()) controller_.wakeAfter(checkStoppedContainerEvery);
+    co_await saveOwedHooks(site_, path, left);
   }
   const ClusterMarkers markers = co_await leftClusterMarkers(site_, hookMarkers, markers_);
   for (const auto& each : markers) {
     std::istringstream lines(each.second);
     const std::string left = co_await runOwedHooks(run, lines, error);
-    co_await updateClusterMarker(site_, each.first, left);
+    if (!left.empty()) controller_.wakeAfter(checkStoppedContainerEvery);
+    if (left != each.second || left.empty()) co_await updateClusterMarker(site_, each.first, left);
   }
   if (!error.empty()) throw std::runtime_error(error);
 }
