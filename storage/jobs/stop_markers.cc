@@ -65,14 +65,18 @@ StopMarker newRemoteStopMarker() {
 }
 
 base::Task<> createStopMarker(Site& site, StopMarker marker) {
-  if (!marker.isRemote) return updateStopMarker(site, std::move(marker));
-  return createClusterMarker(site, marker.name, formatStopMarker(marker));
+  if (!marker.isRemote) co_return co_await updateStopMarker(site, std::move(marker));
+  const std::string text = formatStopMarker(marker);
+  if (text.empty()) co_return;
+  co_await createClusterMarker(site, marker.name, text);
+  publishStopMarkers(site);
 }
 
 base::Task<> updateStopMarker(Site& site, StopMarker marker) {
   const std::string text = formatStopMarker(marker);
   if (marker.isRemote) {
     const bool isHeld = co_await updateClusterMarker(site, marker.name, text);
+    publishStopMarkers(site);
     if (isHeld || text.empty()) co_return;
     co_await createClusterMarker(site, newClusterMarker(stopMarkerPrefix), text);
     throw std::runtime_error(
@@ -105,9 +109,14 @@ void onRemoteStopMarker(Site& site, std::function<void()> listener) {
   onClusterMarker(site, stopMarkerPrefix, std::move(listener));
 }
 
+// The prune of an earlier release knows only the records.
 void publishStopMarkers(Site& site) {
+  std::vector<StopMarker> markers = leftLocalStopMarkers(site, {});
+  std::ranges::move(
+      parseRemoteStopMarkers(listClusterMarkers(site, stopMarkerPrefix, site.peers.self())),
+      std::back_inserter(markers));
   std::set<std::string> missing, stale;
-  for (const std::string& id : containersIn(leftLocalStopMarkers(site, {})))
+  for (const std::string& id : containersIn(markers))
     missing.insert(std::string(orchestrator::stoppedRecords) + id);
   site.context.records.eachOfOurs(orchestrator::stoppedRecords,
                                   [&](const std::string& key, const auto&) {
@@ -117,11 +126,12 @@ void publishStopMarkers(Site& site) {
   for (const std::string& key : missing) site.context.records.put(key, "true");
 }
 
-// The files of an earlier release also list containers on other nodes.
+// A node that is down keeps its records after the leader has started the containers on other nodes.
 bool hasStoppedRecord(const Site& site, const catalog::ContainerIndex::Entry& container) {
   const std::string key = std::string(orchestrator::stoppedRecords) + container.first;
   return std::ranges::any_of(site.context.nodes.nodes(), [&](const cluster::Node& node) {
-    return site.context.records.find(node.id, key) != nullptr;
+    return (node.up || node.id == container.second.owner) &&
+           site.context.records.find(node.id, key);
   });
 }
 

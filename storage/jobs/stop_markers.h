@@ -1,8 +1,8 @@
 #pragma once
 
 // The containers that storage has stopped and not yet started again. A file lists those on this
-// node, and a record for each shows it to the other nodes. A cluster marker lists those on other
-// nodes, which use a shared volume.
+// node, and a cluster marker lists those on other nodes, which use a shared volume. The holder also
+// publishes a record for each container.
 
 #include <functional>
 #include <set>
@@ -35,10 +35,9 @@ base::Task<std::vector<StopMarker>> leftRemoteStopMarkers(Site& site,
                                                           const std::set<std::string>& inUse);
 // Calls `listener` when this node creates or takes over a marker of remote containers.
 void onRemoteStopMarker(Site& site, std::function<void()> listener);
-// Makes this node's records match its files.
+// Makes this node's records match its markers.
 void publishStopMarkers(Site& site);
 
-// Whether a file of any node lists the container.
 bool hasStoppedRecord(const Site& site, const catalog::ContainerIndex::Entry& container);
 // Returns the IDs in the cluster markers of all nodes.
 std::vector<std::string> remotelyStoppedContainers(const Site& site);

@@ -62,16 +62,18 @@ base::Task<bool> updateClusterMarker(Site& site, std::string name, std::string c
   co_return isHeld;
 }
 
-ClusterMarkers listClusterMarkers(const Site& site, const std::string& prefix) {
+ClusterMarkers listClusterMarkers(const Site& site, const std::string& prefix,
+                                  const std::string& holder) {
   ClusterMarkers markers;
-  for (auto& [name, marker] : site.context.store.list(markerKind, prefix))
-    markers[name] = std::move(marker.content);
+  for (auto& [name, marker] : site.context.store.list(markerKind, prefix)) {
+    if (holder.empty() || marker.node == holder) markers[name] = std::move(marker.content);
+  }
   return markers;
 }
 
 base::Task<ClusterMarkers> leftClusterMarkers(Site& site, std::string prefix,
                                               const std::set<std::string>& inUse) {
-  const ClusterMarkers all = listClusterMarkers(site, prefix);
+  const ClusterMarkers all = listClusterMarkers(site, prefix, site.peers.self());
   ClusterMarkers left;
   for (const std::string& name : all | std::views::keys) {
     if (inUse.contains(name)) continue;

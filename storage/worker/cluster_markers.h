@@ -23,8 +23,9 @@ base::Task<> createClusterMarker(Site& site, std::string name, std::string conte
 // Empty content removes the marker. Returns false if this node does not hold it.
 base::Task<bool> updateClusterMarker(Site& site, std::string name, std::string content);
 
-// Returns the markers of all nodes.
-ClusterMarkers listClusterMarkers(const Site& site, const std::string& prefix);
+// Returns the markers of all nodes, or those of the node with the ID `holder`.
+ClusterMarkers listClusterMarkers(const Site& site, const std::string& prefix,
+                                  const std::string& holder = "");
 // Returns the markers that this node holds and that are not in use. A write confirms each, because
 // this node's copy is outdated after an absence.
 base::Task<ClusterMarkers> leftClusterMarkers(Site& site, std::string prefix,
