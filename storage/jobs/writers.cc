@@ -45,7 +45,8 @@ base::Task<> resumeMarked(Site& site, StopMarker marker) {
   for (const Follower& each : repeated) {
     if (!std::ranges::contains(marker.stopping, each)) marker.stopped.push_back(each);
   }
-  if (marker.stopping != repeated) co_await updateStopMarker(site, marker);
+  // They must also start if the disk is full.
+  if (marker.stopping != repeated) co_await errorOf(updateStopMarker(site, marker));
 
   std::vector<StopMarker> markers{marker};
   co_await startMarked(site, marker.stopped, std::move(markers));
