@@ -134,7 +134,7 @@ base::Task<> Rollbacks::rehearse(std::vector<RestoreSource> sources) {
 base::Task<> Rollbacks::rehearsePart(Party& party, std::string request) {
   Job job;
   Part part = partOf(job, party, request);
-  refuseUnreachableUsers(site_, volumesOf(part), Use::any);
+  co_await refuseUnreachableUsers(site_, volumesOf(part), Use::any);
   base::KeyedLock::Guard repositories;
   co_await party.inTurn(site_.locks.acquireInto(repositories, snapshotLock, part.ids));
   const base::KeyedLock::Guard staging = co_await site_.locks.acquire(stagingLock, part.ids);
@@ -212,7 +212,7 @@ std::vector<Volume> Rollbacks::volumesOf(const Part& part) const {
 
 // The containers still run.
 base::Task<> Rollbacks::checkUsers(Part& part) {
-  refuseUnreachableUsers(site_, volumesOf(part), Use::any);
+  co_await refuseUnreachableUsers(site_, volumesOf(part), Use::any);
   for (const Volume& each : volumesOf(part)) refuseUnboundTasks(site_, each);
   const std::vector<User> users = co_await usersOf(site_, volumesOf(part));
   for (const User& each : users) refuseTaskAbove(each, volumesOf(part));

@@ -13,7 +13,7 @@ enum class Use : uint8_t { any, writing };
 
 // Throws base::ApiError if a container that this node cannot reach may be using one of the volumes.
 // A container continues to run while only its droverd is down, or its host is cut off.
-void refuseUnreachableUsers(const Site& site, const std::vector<Volume>& volumes, Use use);
+base::Task<> refuseUnreachableUsers(Site& site, std::vector<Volume> volumes, Use use);
 // Throws likewise, and if a container on any node is using one of them. The engine of another node
 // can restart during an operation, and then applies the restart policies.
 base::Task<> requireUnusedIfShared(Site& site, std::vector<Volume> volumes, Use use);

@@ -237,7 +237,7 @@ base::Task<> stopUsers(Site& site, std::vector<Volume> volumes, std::vector<Foll
   for (const base::Time until = site.context.loop.now() + tasksStopWithin;;) {
     const std::vector<User> users = co_await usersOf(site, volumes);
     const auto active = std::ranges::find_if(users, &User::isActive);
-    if (active == users.end()) co_return refuseUnreachableUsers(site, volumes, Use::any);
+    if (active == users.end()) co_return co_await refuseUnreachableUsers(site, volumes, Use::any);
     // An engine's list can show a container as running just after its stop.
     const bool isExpected =
         active->isTask() || std::ranges::contains(containers, Follower{active->id, true});

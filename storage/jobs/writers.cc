@@ -263,7 +263,7 @@ base::Task<> Writers::whileStopped(Hold hold, Party& party) {
     controller_.wake();
   });
 
-  refuseUnreachableUsers(site_, volumes, Use::writing);
+  co_await refuseUnreachableUsers(site_, volumes, Use::writing);
   co_await delayRemoteStarts(site_, volumes);
   const std::vector<User> writers = co_await writersOf(site_, volumes);
   co_await requireRestartable(site_, writers);
