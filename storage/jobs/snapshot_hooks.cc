@@ -7,7 +7,7 @@
 #include "base/duration.h"
 #include "base/scope_guard.h"
 #include "storage/jobs/followers.h"
-#include "storage/jobs/stopped_containers.h"
+#include "storage/jobs/stop_markers.h"
 #include "storage/jobs/unconfirmed_snapshots.h"
 #include "storage/worker/cluster_markers.h"
 #include "storage/worker/markers.h"
@@ -19,7 +19,7 @@ constexpr const char* hookMarkers = "hooks-";
 constexpr milliseconds checkPreEvery(250);
 // In place of a node: the hook is owed only to a container that replaces this one.
 constexpr const char* onlySuccessor = "successor";
-// A hook waits with this error for a container that a user has stopped.
+// A hook waits with this error for a container that no operation is about to start.
 constexpr const char* awaitsStart = "the container is stopped";
 constexpr std::chrono::seconds checkStoppedContainerEvery(30);
 
@@ -55,6 +55,29 @@ base::Task<> noteIfOwed(base::Task<> hook, User user, std::vector<User>& owed) {
 base::Task<> saveOwedHooks(Site& site, std::string path, std::string owed) {
   if (owed.empty()) std::filesystem::remove(path);
   if (!owed.empty()) co_await writeMarker(site.context.loop, std::move(path), std::move(owed));
+}
+
+// Returns the ID of the container that has taken this one's place, or else its own. The next task
+// in the same slot takes the place of a task.
+std::string replacementOf(const Site& site, const std::string& id) {
+  const catalog::ContainerIndex::Entry* entry = site.context.index.find(id).entry;
+  const std::optional<User> task = entry ? recordedUser(site, *entry) : std::nullopt;
+  if (!entry || !task || !task->isTask()) return currentIdOf(site, id);
+  if (task->isActive() && site.peers.isUp(std::string(entry->second.owner.text()))) return id;
+  const std::string slot = task->slot() + ".";
+  for (const cluster::Node& node : site.context.nodes.nodes()) {
+    for (const auto& [key, other] : site.context.index.of(node.id)) {
+      const std::string* name =
+          catalog::findLabel(other->second.labels, "com.docker.swarm.task.name");
+      if (node.up && other->second.running && name && name->starts_with(slot)) return other->first;
+    }
+  }
+  return id;
+}
+
+void reportUnfinished(Site& site, const std::string& error) {
+  site.context.log.warn("cannot finish an interrupted snapshot", {{"reason", error}});
+  site.reports.notify("snapshot-failed", "after an interrupted snapshot, " + error);
 }
 
 // A `post` of an earlier snapshot would undo the `pre` of this one.
@@ -119,7 +142,10 @@ base::Task<> SnapshotHooks::around(std::vector<Volume> volumes, base::Task<> wor
     markers_.erase(clusterMarker);
     if (!owed.empty() || !replicated.empty()) controller_.wake();
   });
-  co_await createClusterMarker(site_, clusterMarker, replicated);
+  const std::string unsaved =
+      co_await errorOf(createClusterMarker(site_, clusterMarker, replicated));
+  if (!unsaved.empty() && !owedHooksOf(remote).empty()) throw std::runtime_error(unsaved);
+  if (!unsaved.empty()) replicated.clear();
   co_await saveOwedHooks(site_, file, owed);
 
   std::string error = co_await errorOf(runAllHooks(users, true));
@@ -185,27 +211,34 @@ base::Task<> SnapshotHooks::awaitPre(User user, std::vector<std::string> execs) 
 // What `pre` has done can be in the volume, so the hook is also owed to a successor, and to a
 // container that is stopped. It throws for as long as the hook has to wait.
 base::Task<> SnapshotHooks::runOwed(std::string node, std::string container) {
-  const std::string recorded = std::exchange(container, currentIdOf(site_, container));
+  const std::string recorded = std::exchange(container, replacementOf(site_, container));
   const catalog::ContainerIndex::Entry* entry = site_.context.index.find(container).entry;
   const std::string owner(entry ? entry->second.owner.text() : "");
   if (container != recorded) node = owner;
-  if (node == onlySuccessor && entry) site_.peers.reachable(owner);
-  if (!site_.peers.find(node)) co_return;
+  if (node == onlySuccessor) {
+    if (entry) site_.peers.reachable(owner);
+    co_return;
+  }
+  const std::string removed = "io.drover.snapshot.post of container " + recorded.substr(0, 12) +
+                              " cannot run, because the container no longer exists";
+  if (!site_.peers.find(node)) co_return reportUnfinished(site_, removed);
   if (entry && isInSnapshot(site_, entry->second))
     throw std::runtime_error("another snapshot of container " + nameOfContainer(site_, container) +
                              " is being taken");
+  // The end of a stop would kill the hook.
+  if (entry && (hasStoppedRecord(site_, *entry) ||
+                std::ranges::contains(remotelyStoppedContainers(site_), container)))
+    throw std::runtime_error("container " + nameOfContainer(site_, container) +
+                             " has not started again yet");
 
   User user{site_.peers.reachable(node), container, "", "running", {}, 0, {}};
   const catalog::NodeReply reply = co_await site_.context.nodeClient.inspect(user.node, container);
-  if (reply.status == 404) co_return;
+  if (reply.status == 404) co_return reportUnfinished(site_, removed);
   requireDone(reply, "inspect a container");
   const rapidjson::Document json = base::parseJson(reply.body);
   const rapidjson::Value& state = base::child(json, "State");
   user.name = base::text(json, "Name").substr(1);
-  if (!base::isTrue(state, "Running"))
-    throw std::runtime_error(willBeStarted(site_, container)
-                                 ? "container " + user.name + " has not started again yet"
-                                 : awaitsStart);
+  if (!base::isTrue(state, "Running")) throw std::runtime_error(awaitsStart);
   if (base::isTrue(state, "Paused"))
     throw std::runtime_error("container " + user.name + " is paused");
   const std::map<std::string, std::string> given =
@@ -215,8 +248,7 @@ base::Task<> SnapshotHooks::runOwed(std::string node, std::string container) {
   const std::string error = co_await errorOf(runHook(user, false));
   if (error.empty()) co_return;
   if (!isCommandError(error)) throw std::runtime_error(error);
-  site_.context.log.warn("cannot finish an interrupted snapshot", {{"reason", error}});
-  site_.reports.notify("snapshot-failed", "after an interrupted snapshot, " + error);
+  reportUnfinished(site_, error);
 }
 
 base::Task<> SnapshotHooks::reconcile() {
