@@ -102,6 +102,8 @@ std::vector<StopMarker> leftLocalStopMarkers(const Site& site, const std::set<st
 base::Task<std::vector<StopMarker>> leftRemoteStopMarkers(Site& site,
                                                           const std::set<std::string>& inUse) {
   const ClusterMarkers contents = co_await leftClusterMarkers(site, stopMarkerPrefix, inUse);
+  // The write may have shown that another node has taken a marker over.
+  publishStopMarkers(site);
   co_return parseRemoteStopMarkers(contents);
 }
 
