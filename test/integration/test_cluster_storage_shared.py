@@ -1,11 +1,12 @@
 """Shared volumes, whose containers run on any node."""
 
+import signal
 import time
 from concurrent.futures import ThreadPoolExecutor, wait
 
 import pytest
 
-from harness.storage import bound_volume, eventually, labels, run_on_volume, state
+from harness.storage import bound_volume, directory, eventually, labels, run_on_volume, state
 
 pytestmark = pytest.mark.slow
 
@@ -104,6 +105,7 @@ def test_a_shared_volume_starts_the_containers_of_other_nodes_again(site, tmp_pa
 
 STOPS = {"shared": "true", "snapshot.consistency": "stop", "snapshot.schedule": "off"}
 RESCHEDULED = {"reschedule": "on-node-failure"}
+SLOW_PRE = {"snapshot.pre": "until [ -e /data/go ]; do sleep 0.1; done", "snapshot.hook-timeout": "5m"}
 # The writer that is stopped last waits for the file `go`, which holds the operation with the others stopped.
 LAST_WAITS = ("trap 'echo >>/data/stops; [ $(wc -l </data/stops) -lt $(ls /data/up-* | wc -l) ] && exit; "
               "touch /data/stopping; until [ -e /data/go ]; do sleep 0.1; done; exit' TERM")  # fmt: skip
@@ -115,17 +117,22 @@ def shared_volume(site, folder, policy=STOPS):
     return app
 
 
-def writer(app, folder, node, policy=None, trap=LAST_WAITS):
+def writer(app, folder, node, policy=None, trap=LAST_WAITS, restart="no"):
     """Runs a container that prefers the node, and returns its name."""
     name = app.site.name("writer")
     wanted = labels({"constraint.soft": f"node.name == {node.name}", **(policy or {})})
     script = f"{trap}; touch /data/up-{name}; while true; do sleep 0.1; done"
     app.site.docker("run", "-d", "--init", "--name", name, "--stop-timeout=120", *wanted, "-v", f"{app.name}:/data",
-                    "busybox", "sh", "-c", script)  # fmt: skip
+                    f"--restart={restart}", "busybox", "sh", "-c", script)  # fmt: skip
     eventually((folder / f"up-{name}").exists, "it handles SIGTERM")
     eventually(lambda: all(name in each.containers() for each in app.site.up), "all nodes list it")
     assert node.has(name)
     return name
+
+
+def maintenance(node):
+    """Returns hooks that leave a file in the volume between them."""
+    return {"snapshot.pre": f"touch /data/locked-{node.name}", "snapshot.post": f"rm -f /data/locked-{node.name}"}
 
 
 def held_operation(app, folder, operation):
@@ -246,8 +253,7 @@ def test_the_leader_runs_the_post_hook_of_a_home_that_is_cut_off(site, tmp_path)
     home = app.home
     hooks = {"snapshot.pre": "touch /data/locked", "snapshot.post": "rm -f /data/locked"}
     writer(app, tmp_path, site.others(home)[0], hooks, trap="true")
-    slow = {"snapshot.pre": "until [ -e /data/go ]; do sleep 0.1; done", "snapshot.hook-timeout": "5m"}
-    writer(app, tmp_path, home, slow, trap="true")
+    writer(app, tmp_path, home, SLOW_PRE, trap="true")
     job = app.do("snapshot", "--detach").strip()
     eventually((tmp_path / "locked").exists, "the application is locked")
     eventually(lambda: not any(each.direct.get(f"/containers/{name}/json").json()["ExecIDs"]
@@ -290,3 +296,80 @@ def test_a_home_that_was_cut_off_leaves_no_writer_stopped(site, tmp_path, operat
     (tmp_path / "go").touch()
     assert "unreachable" in site.job(job)["Error"]
     eventually(lambda: runs(site, later) and runs(site, first), "both run", 120)
+
+
+@pytest.mark.parametrize("fault", ["kill", "cancel"])
+def test_post_runs_in_a_writer_that_an_interrupted_snapshot_has_stopped(site, tmp_path, fault):
+    app = shared_volume(site, tmp_path)
+    home = app.home
+    for node in site.nodes:
+        writer(app, tmp_path, node, maintenance(node))
+    job = held_operation(app, tmp_path, "snapshot")
+    assert len(list(tmp_path.glob("locked-*"))) == 3
+    if fault == "kill":
+        site.kill(home)
+        site.await_down(home)
+        home.start()
+    else:
+        site.drover("job", "cancel", job)
+    (tmp_path / "go").touch()
+    eventually(lambda: not any(tmp_path.glob("locked-*")), "all are unlocked", 120)
+
+
+@pytest.mark.parametrize("is_home, kind", [(True, "container"), (False, "container"), (False, "task")])
+def test_post_runs_in_the_replacement_of_a_writer(site, tmp_path, is_home, kind):
+    app = shared_volume(site, tmp_path, STOPS | {"snapshot.consistency": "none"})
+    home = app.home
+    lost = home if is_home else site.others(home)[0]
+    if kind == "task":
+        for node in site.others(lost):
+            site.docker("node", "update", "--availability", "pause", node.name)
+        site.docker("service", "create", "--name", site.name("web"), f"--mount=source={app.name},target=/data",
+                    *labels(maintenance(lost), "--container-label"), "busybox", "sleep", "1d")  # fmt: skip
+        for node in site.others(lost):
+            site.docker("node", "update", "--availability", "active", node.name)
+    else:
+        writer(app, tmp_path, lost, RESCHEDULED | maintenance(lost), trap="true")
+    writer(app, tmp_path, site.others(lost)[0], SLOW_PRE, trap="true")
+    app.do("snapshot", "--detach")
+    eventually((tmp_path / f"locked-{lost.name}").exists, "the application is locked")
+    site.crash(lost)
+    (tmp_path / "go").touch()
+    eventually(lambda: not any(tmp_path.glob("locked-*")), "the application is unlocked", 120)
+
+
+def test_a_snapshot_that_a_hung_home_could_not_confirm_is_discarded(site, tmp_path):
+    app = shared_volume(site, tmp_path)
+    home = app.home
+    first = app.snapshot()
+    name = writer(app, tmp_path, site.others(home)[0], trap="trap exit TERM")
+    # restic reads this for several seconds.
+    with open(tmp_path / "large", "wb") as file:
+        file.truncate(4 << 30)
+    saved = directory(home, app.worker) / "repository/snapshots"
+    app.do("snapshot", "--detach")
+    eventually(lambda: not runs(site, name) and "backup" in home.direct.docker("top", app.worker), "restic runs")
+    site.broken = True
+    home.signal(signal.SIGSTOP)
+    eventually(lambda: runs(site, name), "the leader starts the writer")
+    eventually(lambda: len(list(saved.iterdir())) == 2, "restic saves the snapshot", 120)
+    site.kill(home)
+    home.start()
+    eventually(lambda: len(list(saved.iterdir())) == 1, "it is discarded")
+    await_whole(site)
+    assert app.ids() == [first]
+
+
+def test_a_writer_that_a_boot_without_droverd_starts_fails_the_snapshot(site, tmp_path):
+    app = shared_volume(site, tmp_path)
+    writers = {writer(app, tmp_path, node, restart="always"): node for node in site.others(app.home)}
+    job = held_operation(app, tmp_path, "snapshot")
+    (name,) = (name for name, node in writers.items() if state(node, name) == "exited")
+    eventually(lambda: app.home.containers()[name][1].startswith("Exited"), "the home knows of the stop")
+    site.crash(writers[name])
+    site.await_down(writers[name])
+    site.boot()
+    eventually(lambda: runs(site, name), "its engine starts it")
+    (tmp_path / "go").touch()
+    assert f"container {name} may still be using" in site.job(job)["Error"]
+    assert app.ids() == []
