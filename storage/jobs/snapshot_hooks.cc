@@ -7,6 +7,7 @@
 #include "base/duration.h"
 #include "base/scope_guard.h"
 #include "storage/jobs/followers.h"
+#include "storage/jobs/hook_turns.h"
 #include "storage/jobs/stop_markers.h"
 #include "storage/jobs/unconfirmed_snapshots.h"
 #include "storage/worker/cluster_markers.h"
@@ -15,7 +16,6 @@
 namespace storage {
 namespace {
 
-constexpr const char* hookMarkers = "hooks-";
 constexpr milliseconds checkPreEvery(250);
 // In place of a node: the hook is owed only to a container that replaces this one.
 constexpr const char* onlySuccessor = "successor";
@@ -55,24 +55,6 @@ base::Task<> noteIfOwed(base::Task<> hook, User user, std::vector<User>& owed) {
 base::Task<> saveOwedHooks(Site& site, std::string path, std::string owed) {
   if (owed.empty()) std::filesystem::remove(path);
   if (!owed.empty()) co_await writeMarker(site.context.loop, std::move(path), std::move(owed));
-}
-
-// Returns the ID of the container that has taken this one's place, or else its own. The next task
-// in the same slot takes the place of a task.
-std::string replacementOf(const Site& site, const std::string& id) {
-  const catalog::ContainerIndex::Entry* entry = site.context.index.find(id).entry;
-  const std::optional<User> task = entry ? recordedUser(site, *entry) : std::nullopt;
-  if (!entry || !task || !task->isTask()) return currentIdOf(site, id);
-  if (task->isActive() && site.peers.isUp(std::string(entry->second.owner.text()))) return id;
-  const std::string slot = task->slot() + ".";
-  for (const cluster::Node& node : site.context.nodes.nodes()) {
-    for (const auto& [key, other] : site.context.index.of(node.id)) {
-      const std::string* name =
-          catalog::findLabel(other->second.labels, "com.docker.swarm.task.name");
-      if (node.up && other->second.running && name && name->starts_with(slot)) return other->first;
-    }
-  }
-  return id;
 }
 
 void reportUnfinished(Site& site, const std::string& error) {
