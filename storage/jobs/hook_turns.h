@@ -4,8 +4,10 @@
 // would undo the `pre` of another, which can be on another node, or retry an interrupted one.
 
 #include <string>
+#include <vector>
 
 #include "storage/worker/site.h"
+#include "storage/worker/transfer.h"
 
 namespace storage {
 
@@ -15,5 +17,13 @@ inline constexpr const char* hookMarkers = "hooks-";
 // Returns the ID of the container that has taken this one's place, or else its own. The next task
 // in the same slot takes the place of a task.
 std::string replacementOf(const Site& site, const std::string& id);
+
+// Runs `work` when no other snapshot uses the hooks of the volumes' writers, and none of them is
+// owed a `post`. The parts of one snapshot share their turn. Throws if it has waited for 15
+// minutes.
+base::Task<> inHookTurn(Site& site, std::string snapshotId, std::vector<Volume> volumes,
+                        Progress progress, base::Task<> work);
+// Whether a snapshot on a node that is up has the turn for this container.
+bool isHookTurnTaken(const Site& site, const std::string& container);
 
 }  // namespace storage

@@ -62,15 +62,6 @@ void reportUnfinished(Site& site, const std::string& error) {
   site.reports.notify("snapshot-failed", "after an interrupted snapshot, " + error);
 }
 
-// A `post` of an earlier snapshot would undo the `pre` of this one.
-bool isInSnapshot(const Site& site, const catalog::ContainerIndex::Container& container) {
-  return std::ranges::any_of(namesMountedBy(site, container), [&site](const std::string& name) {
-    const Volume* volume = site.volumes.named(name);
-    return volume && site.locks.isHeld(snapshotLock, volume->id) &&
-           site.locks.isHeld(captureLock, volume->id);
-  });
-}
-
 using OwedHook = std::function<base::Task<>(std::string node, std::string container)>;
 
 // Returns the lines of the hooks that cannot run yet, and sets `error` to the last reason.
@@ -204,9 +195,6 @@ base::Task<> SnapshotHooks::runOwed(std::string node, std::string container) {
   const std::string removed = "io.drover.snapshot.post of container " + recorded.substr(0, 12) +
                               " cannot run, because the container no longer exists";
   if (!site_.peers.find(node)) co_return reportUnfinished(site_, removed);
-  if (entry && isInSnapshot(site_, entry->second))
-    throw std::runtime_error("another snapshot of container " + nameOfContainer(site_, container) +
-                             " is being taken");
   // The end of a stop would kill the hook.
   if (entry && (hasStoppedRecord(site_, *entry) ||
                 std::ranges::contains(remotelyStoppedContainers(site_), container)))
@@ -227,6 +215,9 @@ base::Task<> SnapshotHooks::runOwed(std::string node, std::string container) {
       base::textMap(base::child(json, "Config"), "Labels");
   user.labels = {given.begin(), given.end()};
   co_await awaitPre(user, base::texts(json, "ExecIDs"));
+  // A snapshot on another node does not know the hooks in this node's files.
+  if (isHookTurnTaken(site_, container))
+    throw std::runtime_error("another snapshot of container " + user.name + " is being taken");
   const std::string error = co_await errorOf(runHook(user, false));
   if (error.empty()) co_return;
   if (!isCommandError(error)) throw std::runtime_error(error);

@@ -2,6 +2,7 @@
 
 #include "base/wall_clock.h"
 #include "storage/jobs/home_check.h"
+#include "storage/jobs/hook_turns.h"
 #include "storage/jobs/unconfirmed_snapshots.h"
 #include "storage/model/loss.h"
 
@@ -184,8 +185,9 @@ base::Task<> Snapshots::takePart(Progress progress, Party& party, std::string re
     co_await dumps_.save(part.group.front(), storedFor(site_, part.group.front(), part.snapshot),
                          part.progress);
   } else {
-    co_await captureOrDiscard(site_, part.snapshot.id, part.group,
-                              hooks_.around(part.group, capture(part, party)));
+    base::Task<> work = captureOrDiscard(site_, part.snapshot.id, part.group,
+                                         hooks_.around(part.group, capture(part, party)));
+    co_await inHookTurn(site_, part.snapshot.id, part.group, part.progress, std::move(work));
   }
   // Syncs go on while restic reads the replicas, which apply them afterwards.
   held.keepOnlyRepositories();
