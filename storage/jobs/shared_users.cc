@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "cluster/catalog/container_spec.h"
+#include "storage/jobs/hook_turns.h"
 #include "storage/jobs/users.h"
 
 namespace storage {
@@ -49,9 +50,13 @@ base::Task<bool> isHostSilent(Site& site, cluster::Node node) {
   co_return site.orchestrator.lostHosts.isSilent(node);
 }
 
+std::string remedyFor(const cluster::Node& down) {
+  return "; bring that node back, or if its host is off for good, run \"docker node rm --force " +
+         down.name + "\"";
+}
+
 base::Task<> refuseUsersOn(Site& site, cluster::Node down, Volume volume, Use use) {
-  const std::string remedy = "; bring that node back, or if its host is off for good, run " +
-                             ("\"docker node rm --force " + down.name + "\"");
+  const std::string remedy = remedyFor(down);
   if (!down.complete)
     throw base::ApiError(409, "node " + down.name +
                                   " is down, and no node knows whether its containers use volume " +
@@ -99,6 +104,19 @@ base::Task<> refuseUnreachableUsers(Site& site, std::vector<Volume> volumes, Use
     const std::vector<cluster::Node> nodes = site.context.nodes.nodes();
     for (const cluster::Node& node : nodes) {
       if (!node.up) co_await refuseUsersOn(site, node, volume, use);
+    }
+  }
+}
+
+void refuseUnreachableHooks(const Site& site, const Volume& volume) {
+  for (const cluster::Node& node : site.context.nodes.nodes()) {
+    if (node.up || !volume.policy.isShared) continue;
+    for (const User& each : recordedUsersOf(site, node, volume, Use::writing)) {
+      if (each.isActive() && !labels::snapshotHooksOf(each.labels).pre.empty() &&
+          replacementOf(site, each.id) == each.id)
+        throw base::ApiError(409, "cannot run io.drover.snapshot.pre of container " + each.name +
+                                      " on node " + node.name + ", which is down" +
+                                      remedyFor(node));
     }
   }
 }

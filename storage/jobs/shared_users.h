@@ -17,6 +17,8 @@ base::Task<> refuseUnreachableUsers(Site& site, std::vector<Volume> volumes, Use
 // Throws likewise, and if a container on any node is using one of them. The engine of another node
 // can restart during an operation, and then applies the restart policies.
 base::Task<> requireUnusedIfShared(Site& site, std::vector<Volume> volumes, Use use);
+// Throws base::ApiError if a writer with a `pre` hook was running on a node that is down.
+void refuseUnreachableHooks(const Site& site, const Volume& volume);
 
 // Tells the other nodes to delay the starts of the volumes' containers, and waits until they know.
 base::Task<> delayRemoteStarts(Site& site, std::vector<Volume> volumes);

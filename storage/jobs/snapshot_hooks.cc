@@ -8,6 +8,7 @@
 #include "base/scope_guard.h"
 #include "storage/jobs/followers.h"
 #include "storage/jobs/hook_turns.h"
+#include "storage/jobs/shared_users.h"
 #include "storage/jobs/stop_markers.h"
 #include "storage/jobs/unconfirmed_snapshots.h"
 #include "storage/worker/cluster_markers.h"
@@ -98,6 +99,7 @@ SnapshotHooks::SnapshotHooks(Site& site)
 // A file records the hooks on this node, which must also run without a quorum. A cluster marker
 // records those on other nodes, and those of the containers that would replace this node's.
 base::Task<> SnapshotHooks::around(std::vector<Volume> volumes, base::Task<> work) {
+  for (const Volume& each : volumes) refuseUnreachableHooks(site_, each);
   std::vector<User> users = co_await writersOf(site_, volumes);
   std::erase_if(users, [](const User& each) { return each.state != "running"; });
   std::vector<User> local, remote;
