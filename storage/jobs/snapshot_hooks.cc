@@ -190,8 +190,9 @@ base::Task<> SnapshotHooks::runOwed(std::string node, std::string container) {
   const catalog::ContainerIndex::Entry* entry = site_.context.index.find(container).entry;
   const std::string owner(entry ? entry->second.owner.text() : "");
   if (container != recorded) node = owner;
-  if (node == onlySuccessor) {
-    if (entry) site_.peers.reachable(owner);
+  // The container's own node runs it.
+  if (node == onlySuccessor && entry) {
+    site_.peers.reachable(owner);
     co_return;
   }
   const std::string removed = "io.drover.snapshot.post of container " + recorded.substr(0, 12) +
