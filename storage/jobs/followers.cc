@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "base/json.h"
+#include "cluster/catalog/moving_name.h"
 #include "storage/jobs/stop_markers.h"
 #include "storage/worker/waiting.h"
 #include "workloads/orchestrator/model/container_labels.h"
@@ -16,6 +17,7 @@ namespace {
 constexpr int startRetries = 2, maxSuccessors = 100;
 constexpr milliseconds retryStartAfter(500), checkRecordsEvery(100);
 constexpr std::chrono::seconds recordsArriveWithin(10);
+constexpr std::chrono::minutes replacementEndsWithin(10);
 
 bool mayBeTemporary(const catalog::NodeReply& reply) {
   return !reply.done && (reply.status == 0 || reply.status >= 500);
@@ -108,6 +110,20 @@ base::Task<std::string> restartNetworkUsers(Site& site, std::vector<std::string>
   co_return error;
 }
 
+// Whether a new container is on trial in its place, as in `docker drover container recreate`.
+bool isBeingReplaced(const Site& site, const std::string& id) {
+  const catalog::ContainerIndex::Entry* entry = site.context.index.find(id).entry;
+  return entry && !entry->second.names.empty() &&
+         !site.context.index.named(catalog::movingName(entry->second.names.front(), id)).empty();
+}
+
+// Both would run on the same data.
+base::Task<> awaitReplacement(Site& site, std::string id) {
+  const base::Time until = site.context.loop.now() + replacementEndsWithin;
+  while (isBeingReplaced(site, id) && site.context.loop.now() < until)
+    co_await base::sleepFor(site.context.loop, retryStartAfter);
+}
+
 struct Starts {
   std::vector<Follower> pending;
   std::vector<std::string> started = {};
@@ -119,11 +135,14 @@ struct Starts {
 base::Task<> startInRounds(Site& site, Starts& starts) {
   co_await awaitRecordsOf(site, starts.pending);
   for (bool hasProgressed = true; hasProgressed && !starts.pending.empty();) {
-    const std::vector<Follower> round = std::exchange(starts.pending, {});
+    std::vector<Follower> round = std::exchange(starts.pending, {});
+    std::ranges::stable_partition(
+        round, [&site](const Follower& each) { return !isBeingReplaced(site, each.id); });
     const size_t before = starts.started.size();
     starts.error.clear();
     bool isAnyReplaced = false;
     for (Follower each : round) {
+      if (each.ran) co_await awaitReplacement(site, each.id);
       each.id = currentIdOf(site, each.id);
       const std::optional<cluster::Node> node = ownerOf(site, each.id);
       if (!each.ran || !node) continue;
