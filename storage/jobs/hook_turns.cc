@@ -76,11 +76,16 @@ std::string busyContainerOf(const Site& site, const std::string& snapshotId,
   return {};
 }
 
+// Includes those that the snapshot of another volume has stopped for now.
 base::Task<std::vector<User>> writersWithHooks(Site& site, std::vector<Volume> volumes) {
-  std::vector<User> users = co_await writersOf(site, std::move(volumes));
-  std::erase_if(users, [](const User& each) {
+  std::vector<User> users = co_await usersOf(site, volumes);
+  std::erase_if(users, [&](const User& each) {
     const labels::SnapshotHooks hooks = labels::snapshotHooksOf(each.labels);
-    return hooks.pre.empty() && hooks.post.empty();
+    const bool writes = std::ranges::any_of(volumes, [&each](const Volume& volume) {
+      return each.writes(volume.name) || std::ranges::contains(each.reached, volume.name);
+    });
+    return (hooks.pre.empty() && hooks.post.empty()) || !writes ||
+           !(each.isActive() || isHookTurnTaken(site, each.id));
   });
   co_return users;
 }
