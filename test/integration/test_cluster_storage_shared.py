@@ -6,7 +6,7 @@ from concurrent.futures import ThreadPoolExecutor, wait
 
 import pytest
 
-from harness.storage import bound_volume, directory, eventually, labels, run_on_volume, state
+from harness.storage import Volume, bound_volume, directory, eventually, labels, run_on_volume, state
 
 pytestmark = pytest.mark.slow
 
@@ -373,3 +373,81 @@ def test_a_writer_that_a_boot_without_droverd_starts_fails_the_snapshot(site, tm
     (tmp_path / "go").touch()
     assert f"container {name} may still be using" in site.job(job)["Error"]
     assert app.ids() == []
+
+
+LOGGED_HOOKS = {"snapshot.pre": "echo pre >>/data/hooks; until [ -e /data/go ]; do sleep 0.1; done",
+                "snapshot.post": "echo post >>/data/hooks"}  # fmt: skip
+
+
+def await_turn_wait(site, job):
+    eventually(lambda: "Waiting for the hooks" in site.via.api.get(f"/drover/jobs/{job}").json()["Progress"],
+               "the second snapshot waits")  # fmt: skip
+
+
+@pytest.mark.parametrize("fault", ["kill", "cancel"])
+def test_a_snapshot_waits_for_the_post_hook_of_an_interrupted_one(site, tmp_path, fault):
+    app = shared_volume(site, tmp_path, STOPS | {"snapshot.consistency": "none"})
+    home = app.home
+    writer(app, tmp_path, site.others(home)[0], LOGGED_HOOKS, trap="true")
+    first = app.do("snapshot", "--detach").strip()
+    eventually((tmp_path / "hooks").exists, "pre runs")
+    if fault == "kill":
+        site.kill(home)
+        site.await_down(home)
+        home.start()
+        await_whole(site)
+    else:
+        site.drover("job", "cancel", first)
+    second = app.do("snapshot", "--detach").strip()
+    await_turn_wait(site, second)
+    (tmp_path / "go").touch()
+    assert site.job(second)["Error"] == ""
+    assert (tmp_path / "hooks").read_text().split() == ["pre", "post"] * 2
+
+
+@pytest.mark.parametrize("is_grouped", [False, True])
+def test_the_snapshots_of_a_shared_and_a_local_volume_take_turns_with_the_hooks(site, tmp_path, is_grouped):
+    policy = {"snapshot.consistency": "none", "snapshot.schedule": "off"}
+    policy |= {"snapshot.group": "both"} if is_grouped else {}
+    app, local = shared_volume(site, tmp_path, STOPS | policy), Volume(site, site.name("local"))
+    node = site.others(app.home)[0]
+    site.docker("run", "-d", "--init", *labels({"node": node.name, **LOGGED_HOOKS, **policy}),
+                "-v", f"{app.name}:/data", "-v", f"{local.name}:/local", "busybox", "sleep", "1d")  # fmt: skip
+    local.awaits(lambda status: status["State"] == "ready", "the local volume is adopted")
+    jobs = [app.do("snapshot", "--detach").strip()]
+    eventually((tmp_path / "hooks").exists, "pre runs")
+    if not is_grouped:
+        jobs.append(local.do("snapshot", "--detach").strip())
+        await_turn_wait(site, jobs[1])
+    (tmp_path / "go").touch()
+    assert [site.job(each)["Error"] for each in jobs] == [""] * len(jobs)
+    assert len(app.ids()) == len(local.ids()) == 1
+    if not is_grouped:
+        assert (tmp_path / "hooks").read_text().split() == ["pre", "post"] * 2
+
+
+def test_a_pre_hook_on_a_node_that_is_down_prevents_a_snapshot(site, tmp_path):
+    app = shared_volume(site, tmp_path, STOPS | {"snapshot.consistency": "none"})
+    away = site.others(app.home)[0]
+    name = writer(app, tmp_path, away, maintenance(away), trap="true")
+    site.kill(away)
+    eventually(lambda: app.home.states().get(away.name) == "down", "the home knows")
+    assert f"cannot run io.drover.snapshot.pre of container {name}" in app.refuses("snapshot")
+
+
+def test_a_writer_that_is_recreated_during_a_snapshot_does_not_run_beside_its_replacement(site, tmp_path):
+    app = shared_volume(site, tmp_path)
+    writers = {writer(app, tmp_path, node, trap=f"hostname >>/data/starts; {LAST_WAITS}"): node
+               for node in site.others(app.home)}  # fmt: skip
+    job = held_operation(app, tmp_path, "snapshot")
+    (name,) = (name for name, node in writers.items() if state(node, name) == "exited")
+    old = writers[name].direct.get(f"/containers/{name}/json").json()["Config"]["Hostname"]
+    with ThreadPoolExecutor() as pool:
+        recreate = pool.submit(site.drover, "container", "recreate", name, "--env-add", "A=1")
+        eventually(lambda: ".moving." in writers[name].direct.docker("ps", "--all"), "the replacement is created")
+        eventually(lambda: any(".moving." in each for each in app.home.containers()), "the home knows of it")
+        (tmp_path / "go").touch()
+        recreate.result()
+    assert site.job(job)["Error"] == ""
+    assert all(runs(site, each) for each in writers)
+    assert (tmp_path / "starts").read_text().split().count(old) == 1
