@@ -4,6 +4,7 @@
 #include <fstream>
 #include <set>
 #include <sstream>
+#include <utility>
 
 #include "base/hash.h"
 #include "base/scope_guard.h"
@@ -19,10 +20,14 @@ constexpr std::chrono::minutes turnComesWithin(15);
 constexpr milliseconds checkTurnEvery(500);
 // A node claims a turn with a record, and takes it if it then sees no other claim.
 constexpr const char *turnClaimed = "claimed", *turnTaken = "taken";
+// In place of turnTaken, if another part runs the hooks. The record ends with this part's capture.
+constexpr const char* turnJoined = "joined";
+constexpr std::string_view turnRecords = "hook-turn/";
+constexpr milliseconds checkPartsEvery(50);
 
 // The ID of the snapshot completes the key.
 std::string turnRecordsOf(const std::string& container) {
-  return "hook-turn/" + container + "/";
+  return std::string(turnRecords) + container + "/";
 }
 
 struct Turn {
@@ -34,7 +39,7 @@ std::vector<Turn> turnsOf(const Site& site, const std::string& container) {
   const std::string prefix = turnRecordsOf(container);
   std::vector<Turn> turns;
   const cluster::Records::Take add = [&](const std::string& key, const cluster::Record& record) {
-    turns.push_back({key.substr(prefix.size()), record.value == turnTaken});
+    turns.push_back({key.substr(prefix.size()), record.value != turnClaimed});
   };
   for (const cluster::Node& node : site.context.nodes.nodes()) {
     if (node.up) site.context.records.eachOf(node.id, prefix, add);
@@ -71,7 +76,8 @@ std::string busyContainerOf(const Site& site, const std::string& snapshotId,
   for (const User& each : users) {
     const std::vector<Turn> turns = turnsOf(site, each.id);
     if (std::ranges::any_of(turns, isShared)) continue;
-    if (owed.contains(each.id) || std::ranges::any_of(turns, isOther)) return each.name;
+    if ((owed.contains(each.id) && each.state != "paused") || std::ranges::any_of(turns, isOther))
+      return each.name;
   }
   return {};
 }
@@ -88,6 +94,34 @@ base::Task<std::vector<User>> writersWithHooks(Site& site, std::vector<Volume> v
            !(each.isActive() || isHookTurnTaken(site, each.id));
   });
   co_return users;
+}
+
+// Returns the home of the first volume of the snapshot that the container writes to.
+std::string hookNodeOf(const Site& site, const Snapshot& snapshot, const User& user) {
+  for (const auto& [id, volume] : site.volumes.all()) {
+    if (!volume.removed && user.writes(volume.name) &&
+        std::ranges::contains(snapshot.with, volume.backupId) &&
+        (volume.policy.isShared || volume.home == user.node.id.text()))
+      return volume.home;
+  }
+  return site.peers.self();
+}
+
+std::vector<std::string> ownTurnRecords(const Site& site, std::string_view prefix,
+                                        std::string_view value) {
+  std::vector<std::string> keys;
+  site.context.records.eachOfOurs(prefix,
+                                  [&](const std::string& key, const cluster::Record& record) {
+                                    if (record.value == value) keys.push_back(key);
+                                  });
+  return keys;
+}
+
+bool hasOtherPart(const Site& site, const std::string& key) {
+  return std::ranges::any_of(site.context.nodes.nodes(), [&](const cluster::Node& node) {
+    const cluster::Record* record = site.context.records.find(node.id, key);
+    return node.up && !node.self && record && record->value != turnTaken;
+  });
 }
 
 }  // namespace
@@ -108,42 +142,66 @@ std::string replacementOf(const Site& site, const std::string& id) {
   return id;
 }
 
-base::Task<> inHookTurn(Site& site, std::string snapshotId, std::vector<Volume> volumes,
-                        Progress progress, base::Task<> work) {
+base::Task<> awaitFreeHooks(Site& site, std::string snapshotId, std::vector<Volume> volumes,
+                            Progress progress) {
   const base::Time until = site.context.loop.now() + turnComesWithin;
+  for (;;) {
+    const std::vector<User> users = co_await writersWithHooks(site, volumes);
+    const std::string busy = busyContainerOf(site, snapshotId, users);
+    if (busy.empty()) co_return;
+    if (site.context.loop.now() >= until)
+      throw base::ApiError(
+          409, "the hooks of an earlier snapshot have not finished in container " + busy);
+    if (const Progress report = std::exchange(progress, nullptr))
+      report("Waiting for the hooks of another snapshot in container " + busy);
+    co_await base::sleepFor(site.context.loop, checkTurnEvery);
+  }
+}
+
+base::Task<> inHookTurn(Site& site, Snapshot snapshot, std::vector<Volume> volumes,
+                        Progress progress, base::Task<> work) {
   for (int attempt = 0;; attempt++) {
     const std::vector<User> users = co_await writersWithHooks(site, volumes);
     if (users.empty()) co_return co_await work;
 
-    const auto publish = [&](const char* value) {
-      for (const User& each : users)
-        site.context.records.put(turnRecordsOf(each.id) + snapshotId, value);
-    };
+    const auto keyOf = [&](const User& each) { return turnRecordsOf(each.id) + snapshot.id; };
     base::ScopeGuard withdraw([&] {
-      for (const User& each : users)
-        site.context.records.erase(turnRecordsOf(each.id) + snapshotId);
+      for (const User& each : users) site.context.records.erase(keyOf(each));
     });
-    std::string busy = busyContainerOf(site, snapshotId, users);
-    if (busy.empty()) {
-      publish(turnClaimed);
-      co_await site.context.store.awaitRecordPropagation();
-      busy = busyContainerOf(site, snapshotId, users);
-    }
-    if (busy.empty()) {
-      publish(turnTaken);
+    for (const User& each : users) site.context.records.put(keyOf(each), turnClaimed);
+    co_await site.context.store.awaitRecordPropagation();
+    if (busyContainerOf(site, snapshot.id, users).empty()) {
+      for (const User& each : users) {
+        const bool isOwn = hookNodeOf(site, snapshot, each) == site.peers.self();
+        site.context.records.put(keyOf(each), isOwn ? turnTaken : turnJoined);
+      }
       co_return co_await work;
     }
     withdraw.now();
 
-    if (site.context.loop.now() >= until)
-      throw base::ApiError(
-          409, "the hooks of an earlier snapshot have not finished in container " + busy);
-    if (attempt == 0 && progress)
-      progress("Waiting for the hooks of another snapshot in container " + busy);
     // Two snapshots that have claimed the turn at once wait for different times.
-    const milliseconds jitter(base::hashOf(snapshotId + std::to_string(attempt)) %
+    const milliseconds jitter(base::hashOf(snapshot.id + std::to_string(attempt)) %
                               checkTurnEvery.count());
-    co_await base::sleepFor(site.context.loop, checkTurnEvery + jitter);
+    co_await base::sleepFor(site.context.loop, jitter);
+    co_await awaitFreeHooks(site, snapshot.id, volumes, progress);
+  }
+}
+
+bool leavesHooksToOtherPart(const Site& site, const std::string& container) {
+  return !ownTurnRecords(site, turnRecordsOf(container), turnJoined).empty();
+}
+
+// The parts meet during the capture, so all have published their records before one ends it. A part
+// that fails does not wait, because the others may be waiting for it at that meeting.
+base::Task<> captureWithOtherParts(Site& site, std::string snapshotId, base::Task<> capture) {
+  co_await capture;
+  for (const std::string& key : ownTurnRecords(site, turnRecords, turnJoined)) {
+    if (key.ends_with(snapshotId)) site.context.records.erase(key);
+  }
+  const std::vector<std::string> taken = ownTurnRecords(site, turnRecords, turnTaken);
+  for (const std::string& key : taken) {
+    while (key.ends_with(snapshotId) && hasOtherPart(site, key))
+      co_await base::sleepFor(site.context.loop, checkPartsEvery);
   }
 }
 

@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "storage/model/snapshot.h"
 #include "storage/worker/site.h"
 #include "storage/worker/transfer.h"
 
@@ -18,11 +19,19 @@ inline constexpr const char* hookMarkers = "hooks-";
 // in the same slot takes the place of a task.
 std::string replacementOf(const Site& site, const std::string& id);
 
-// Runs `work` when no other snapshot uses the hooks of the volumes' writers, and none of them is
-// owed a `post`. The parts of one snapshot share their turn. Throws if it has waited for 15
-// minutes.
-base::Task<> inHookTurn(Site& site, std::string snapshotId, std::vector<Volume> volumes,
+// Waits until no other snapshot uses the hooks of the volumes' writers, and none of them is owed a
+// `post`. Throws after 15 minutes. Call it before taking locks, so that the wait delays no sync.
+base::Task<> awaitFreeHooks(Site& site, std::string snapshotId, std::vector<Volume> volumes,
+                            Progress progress);
+// Waits likewise, and runs `work` while this snapshot has the turn. Its parts share the turn, and
+// only one of them runs the hooks of each container. `snapshot.with` lists the volumes of all
+// parts.
+base::Task<> inHookTurn(Site& site, Snapshot snapshot, std::vector<Volume> volumes,
                         Progress progress, base::Task<> work);
+// Whether another part of this node's snapshot runs the container's hooks.
+bool leavesHooksToOtherPart(const Site& site, const std::string& container);
+// Runs `capture`, and waits until the parts that depend on this part's hooks have also captured.
+base::Task<> captureWithOtherParts(Site& site, std::string snapshotId, base::Task<> capture);
 // Whether a snapshot on a node that is up has the turn for this container.
 bool isHookTurnTaken(const Site& site, const std::string& container);
 

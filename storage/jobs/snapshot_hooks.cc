@@ -101,7 +101,9 @@ SnapshotHooks::SnapshotHooks(Site& site)
 base::Task<> SnapshotHooks::around(std::vector<Volume> volumes, base::Task<> work) {
   for (const Volume& each : volumes) refuseUnreachableHooks(site_, each);
   std::vector<User> users = co_await writersOf(site_, volumes);
-  std::erase_if(users, [](const User& each) { return each.state != "running"; });
+  std::erase_if(users, [this](const User& each) {
+    return each.state != "running" || leavesHooksToOtherPart(site_, each.id);
+  });
   std::vector<User> local, remote;
   for (const User& each : users) (each.node.self ? local : remote).push_back(each);
   const std::string owed = owedHooksOf(local);

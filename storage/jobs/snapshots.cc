@@ -177,6 +177,8 @@ base::Task<> Snapshots::takePart(Progress progress, Party& party, std::string re
                readSnapshot(base::child(json, "Snapshot")),
                std::move(progress)};
   part.snapshot.with = base::texts(json, "Group");
+  if (!site_.volumes.get(part.ids.at(0)).isDump())
+    co_await awaitFreeHooks(site_, part.snapshot.id, groupsOf(part.ids), part.progress);
   Locks held;
   co_await party.inTurn(lock(part.ids, part.progress, held));
   part.group = capturableGroups(part.ids);
@@ -185,9 +187,10 @@ base::Task<> Snapshots::takePart(Progress progress, Party& party, std::string re
     co_await dumps_.save(part.group.front(), storedFor(site_, part.group.front(), part.snapshot),
                          part.progress);
   } else {
-    base::Task<> work = captureOrDiscard(site_, part.snapshot.id, part.group,
-                                         hooks_.around(part.group, capture(part, party)));
-    co_await inHookTurn(site_, part.snapshot.id, part.group, part.progress, std::move(work));
+    base::Task<> work = captureWithOtherParts(site_, part.snapshot.id, capture(part, party));
+    work = hooks_.around(part.group, std::move(work));
+    work = captureOrDiscard(site_, part.snapshot.id, part.group, std::move(work));
+    co_await inHookTurn(site_, part.snapshot, part.group, part.progress, std::move(work));
   }
   // Syncs go on while restic reads the replicas, which apply them afterwards.
   held.keepOnlyRepositories();

@@ -422,8 +422,7 @@ def test_the_snapshots_of_a_shared_and_a_local_volume_take_turns_with_the_hooks(
     (tmp_path / "go").touch()
     assert [site.job(each)["Error"] for each in jobs] == [""] * len(jobs)
     assert len(app.ids()) == len(local.ids()) == 1
-    if not is_grouped:
-        assert (tmp_path / "hooks").read_text().split() == ["pre", "post"] * 2
+    assert (tmp_path / "hooks").read_text().split() == ["pre", "post"] * len(jobs)
 
 
 def test_a_pre_hook_on_a_node_that_is_down_prevents_a_snapshot(site, tmp_path):
@@ -451,3 +450,20 @@ def test_a_writer_that_is_recreated_during_a_snapshot_does_not_run_beside_its_re
     assert site.job(job)["Error"] == ""
     assert all(runs(site, each) for each in writers)
     assert (tmp_path / "starts").read_text().split().count(old) == 1
+
+
+@pytest.mark.parametrize("consistency", ["none", "stop"])
+def test_a_group_on_two_homes_is_captured_between_the_hooks(site, tmp_path, consistency):
+    policy = {"snapshot.schedule": "off", "snapshot.group": "both"}
+    app = shared_volume(site, tmp_path, STOPS | policy | {"snapshot.consistency": consistency})
+    local, node = Volume(site, site.name("local")), site.others(app.home)[0]
+    hooks = {"snapshot.pre": "echo dump >>/data/dump; echo dump >>/local/dump",
+             "snapshot.post": "rm /data/dump /local/dump"}  # fmt: skip
+    site.docker("run", "-d", "--init", *labels({"node": node.name, **hooks, **policy}),
+                "-v", f"{app.name}:/data", "-v", f"{local.name}:/local", "busybox", "sleep", "1d")  # fmt: skip
+    app.awaits(lambda status: local.name in status["Group"], "the group")
+    local.awaits(lambda status: status["State"] == "ready" and status["Replicas"], "the local volume has a replica")
+    for _ in range(3):
+        app.snapshot()
+        assert [each.do("export", "dump") for each in (app, local)] == ["dump"] * 2
+    assert not (tmp_path / "dump").exists()
