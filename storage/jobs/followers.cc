@@ -113,8 +113,12 @@ base::Task<std::string> restartNetworkUsers(Site& site, std::vector<std::string>
 // Whether a new container is on trial in its place, as in `docker drover container recreate`.
 bool isBeingReplaced(const Site& site, const std::string& id) {
   const catalog::ContainerIndex::Entry* entry = site.context.index.find(id).entry;
-  return entry && !entry->second.names.empty() &&
-         !site.context.index.named(catalog::movingName(entry->second.names.front(), id)).empty();
+  if (!entry || entry->second.names.empty()) return false;
+  const auto isUp = [&site](const catalog::ContainerIndex::Entry* each) {
+    return site.peers.isUp(std::string(each->second.owner.text()));
+  };
+  return std::ranges::any_of(
+      site.context.index.named(catalog::movingName(entry->second.names.front(), id)), isUp);
 }
 
 // Both would run on the same data.
