@@ -18,6 +18,8 @@ namespace storage {
 namespace {
 
 constexpr milliseconds checkPreEvery(250);
+// From this status on, the engine could not start the command, or a signal has ended it.
+constexpr uint64_t firstAbnormalStatus = 126;
 // In place of a node: the hook is owed only to a container that replaces this one.
 constexpr const char* onlySuccessor = "successor";
 // A hook waits with this error for a container that no operation is about to start.
@@ -44,6 +46,15 @@ std::string owedHooksOf(const std::vector<User>& users, const char* node = nullp
 // Whether the command itself has failed, rather than the attempt to run it.
 bool isCommandError(const std::string& error) {
   return error.starts_with("io.drover.snapshot.");
+}
+
+// Returns an empty string unless the container is running.
+base::Task<std::string> startTimeOf(Site& site, User user) {
+  const catalog::NodeReply reply = co_await site.context.nodeClient.inspect(user.node, user.id);
+  const rapidjson::Document json = base::parseJson(reply.body);
+  const rapidjson::Value& state = base::child(json, "State");
+  co_return base::text(state, "Status") == "running" ? std::string(base::text(state, "StartedAt"))
+                                                     : std::string();
 }
 
 base::Task<> noteIfOwed(base::Task<> hook, User user, std::vector<User>& owed) {
@@ -161,12 +172,19 @@ base::Task<> SnapshotHooks::runHook(User user, bool isBefore) {
   if (command.empty()) co_return;
   const std::string hook = std::string("io.drover.snapshot.") + (isBefore ? "pre" : "post") +
                            " of container " + user.name;
+  const std::string began = co_await startTimeOf(site_, user);
   Worker container{site_.context.nodeClient, user.node, user.id};
   const std::unique_ptr<Exec> exec = co_await Exec::start(std::move(container), std::move(command));
   exec->ignoreOutput();
   exec->failAfter(hooks.timeout,
                   hook + " did not finish within " + base::shortDuration(hooks.timeout));
   const uint64_t status = co_await exec->exitStatus();
+  if (status >= firstAbnormalStatus) {
+    // The engine reports the end of an exec before that of its container.
+    co_await base::sleepFor(site_.context.loop, std::chrono::seconds(1));
+    const std::string now = co_await startTimeOf(site_, user);
+    if (now.empty() || now != began) throw std::runtime_error("the container ended during " + hook);
+  }
   if (status != 0) throw std::runtime_error(hook + " exited with status " + std::to_string(status));
 }
 

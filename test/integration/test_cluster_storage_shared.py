@@ -467,3 +467,15 @@ def test_a_group_on_two_homes_is_captured_between_the_hooks(site, tmp_path, cons
         app.snapshot()
         assert [each.do("export", "dump") for each in (app, local)] == ["dump"] * 2
     assert not (tmp_path / "dump").exists()
+
+
+def test_a_post_hook_that_ends_with_its_container_runs_again(site, tmp_path):
+    app = shared_volume(site, tmp_path, STOPS | {"snapshot.consistency": "none"})
+    hooks = {"snapshot.pre": "touch /data/locked",
+             "snapshot.post": "mkdir /data/first && sleep 1d; rm /data/locked"}  # fmt: skip
+    name = writer(app, tmp_path, app.home, hooks, trap="trap exit TERM")
+    job = app.do("snapshot", "--detach").strip()
+    eventually((tmp_path / "first").exists, "post runs")
+    site.docker("restart", name)
+    assert "the container ended during" in site.job(job)["Error"]
+    eventually(lambda: not (tmp_path / "locked").exists(), "post runs again")
