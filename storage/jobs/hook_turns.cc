@@ -9,6 +9,7 @@
 #include "base/hash.h"
 #include "base/scope_guard.h"
 #include "storage/jobs/followers.h"
+#include "storage/jobs/unconfirmed_snapshots.h"
 #include "storage/jobs/users.h"
 #include "storage/worker/cluster_markers.h"
 #include "storage/worker/markers.h"
@@ -20,8 +21,10 @@ constexpr std::chrono::minutes turnComesWithin(15);
 constexpr milliseconds checkTurnEvery(500);
 // A node claims a turn with a record, and takes it if it then sees no other claim.
 constexpr const char *turnClaimed = "claimed", *turnTaken = "taken";
-// In place of turnTaken, if another part runs the hooks. The record ends with this part's capture.
-constexpr const char* turnJoined = "joined";
+// A part that leaves the hooks to another part has joined the turn, and then has captured. The
+// other part confirms that it has seen this before its `post`.
+constexpr const char *turnJoined = "joined", *turnCaptured = "captured",
+                     *turnConfirmed = "confirmed";
 constexpr std::string_view turnRecords = "hook-turn/";
 constexpr milliseconds checkPartsEvery(50);
 
@@ -117,11 +120,52 @@ std::vector<std::string> ownTurnRecords(const Site& site, std::string_view prefi
   return keys;
 }
 
-bool hasOtherPart(const Site& site, const std::string& key) {
-  return std::ranges::any_of(site.context.nodes.nodes(), [&](const cluster::Node& node) {
+std::vector<std::string> turnRecordsOfPart(const Site& site, const std::string& snapshotId,
+                                           std::string_view value) {
+  std::vector<std::string> keys = ownTurnRecords(site, turnRecords, value);
+  std::erase_if(keys, [&](const std::string& key) { return !key.ends_with(snapshotId); });
+  return keys;
+}
+
+// Returns another node that has the record with this value.
+std::optional<cluster::Node> partWith(const Site& site, const std::string& key,
+                                      std::string_view value) {
+  for (const cluster::Node& node : site.context.nodes.nodes()) {
     const cluster::Record* record = site.context.records.find(node.id, key);
-    return node.up && !node.self && record && record->value != turnTaken;
-  });
+    if (!node.self && record && record->value == value) return node;
+  }
+  return std::nullopt;
+}
+
+base::Task<> confirmCaptures(Site& site, std::string key) {
+  for (;;) {
+    std::optional<cluster::Node> part = partWith(site, key, turnClaimed);
+    if (!part) part = partWith(site, key, turnJoined);
+    if (!part) break;
+    if (!part->up)
+      throw std::runtime_error("node " + part->name +
+                               " went down before it had captured its volumes");
+    co_await base::sleepFor(site.context.loop, checkPartsEvery);
+  }
+  site.context.records.put(key, turnConfirmed);
+}
+
+base::Task<> awaitConfirmation(Site& site, std::string key) {
+  while (!partWith(site, key, turnConfirmed)) {
+    std::optional<cluster::Node> part = partWith(site, key, turnClaimed);
+    if (!part) part = partWith(site, key, turnTaken);
+    if (!part || !part->up)
+      throw std::runtime_error(
+          std::string(snapshotDiscarded) +
+          ": another node may have run io.drover.snapshot.post before the capture had ended");
+    co_await base::sleepFor(site.context.loop, checkPartsEvery);
+  }
+  site.context.records.erase(key);
+}
+
+bool isConfirmationUnread(const Site& site, const std::string& key) {
+  const std::optional<cluster::Node> part = partWith(site, key, turnCaptured);
+  return part && part->up;
 }
 
 }  // namespace
@@ -195,14 +239,24 @@ bool leavesHooksToOtherPart(const Site& site, const std::string& container) {
 // that fails does not wait, because the others may be waiting for it at that meeting.
 base::Task<> captureWithOtherParts(Site& site, std::string snapshotId, base::Task<> capture) {
   co_await capture;
-  for (const std::string& key : ownTurnRecords(site, turnRecords, turnJoined)) {
-    if (key.ends_with(snapshotId)) site.context.records.erase(key);
-  }
-  const std::vector<std::string> taken = ownTurnRecords(site, turnRecords, turnTaken);
+  const std::vector<std::string> joined = turnRecordsOfPart(site, snapshotId, turnJoined);
+  const std::vector<std::string> taken = turnRecordsOfPart(site, snapshotId, turnTaken);
+  for (const std::string& key : joined) site.context.records.put(key, turnCaptured);
+  std::string error;
   for (const std::string& key : taken) {
-    while (key.ends_with(snapshotId) && hasOtherPart(site, key))
+    const std::string why = co_await errorOf(confirmCaptures(site, key));
+    if (error.empty()) error = why;
+  }
+  for (const std::string& key : joined) co_await awaitConfirmation(site, key);
+  if (!error.empty()) throw std::runtime_error(error);
+  for (const std::string& key : taken) {
+    while (isConfirmationUnread(site, key))
       co_await base::sleepFor(site.context.loop, checkPartsEvery);
   }
+}
+
+bool dependsOnOtherPart(const Site& site, const std::string& snapshotId) {
+  return !turnRecordsOfPart(site, snapshotId, turnJoined).empty();
 }
 
 bool isHookTurnTaken(const Site& site, const std::string& container) {

@@ -30,7 +30,10 @@ base::Task<> inHookTurn(Site& site, Snapshot snapshot, std::vector<Volume> volum
                         Progress progress, base::Task<> work);
 // Whether another part of this node's snapshot runs the container's hooks.
 bool leavesHooksToOtherPart(const Site& site, const std::string& container);
+// Whether it does so for any container.
+bool dependsOnOtherPart(const Site& site, const std::string& snapshotId);
 // Runs `capture`, and waits until the parts that depend on this part's hooks have also captured.
+// Throws if the hooks that this part depends on may have ended during its capture.
 base::Task<> captureWithOtherParts(Site& site, std::string snapshotId, base::Task<> capture);
 // Whether a snapshot on a node that is up has the turn for this container.
 bool isHookTurnTaken(const Site& site, const std::string& container);

@@ -4,6 +4,7 @@
 #include <filesystem>
 #include <fstream>
 
+#include "storage/jobs/hook_turns.h"
 #include "storage/jobs/snapshot_lists.h"
 #include "storage/worker/markers.h"
 
@@ -14,17 +15,16 @@ namespace {
 constexpr const char* unconfirmedMarkers = "unconfirmed-";
 constexpr const char* unconfirmedLock = "unconfirmed";  // by the path of a file that is in use
 
-// Another node may have copied it already.
+// It can also be on other nodes, but only this node's list has to succeed.
 base::Task<> discardSnapshotOf(Site& site, Volume volume, std::string snapshotId) {
   Repository own = co_await Repository::onNode(site.workers, site.peers.self(), volume.id);
   const std::string json = co_await own.list();
   SnapshotList saved;
   addSnapshots(saved, json, &Snapshot::onNodes, site.peers.self());
-  if (!std::ranges::contains(saved, snapshotId, &Snapshot::id)) co_return;
-
   std::vector<std::string> unlisted;
   co_await listSnapshots(site, volume, Places::nodes, saved, unlisted);
   std::erase_if(saved, [&](const Snapshot& each) { return each.id != snapshotId; });
+  if (saved.empty()) co_return;
   co_await forgetSnapshots(site, volume.id, std::move(saved));
   site.context.log.warn("discarded a snapshot, because a writer may have run during it",
                         {{"volume", volume.name}, {"snapshot", snapshotId}});
@@ -45,7 +45,8 @@ base::Task<> discardMarked(Site& site, std::string path) {
 
 base::Task<> captureOrDiscard(Site& site, std::string snapshotId, std::vector<Volume> volumes,
                               base::Task<> capture) {
-  if (std::ranges::none_of(volumes, [](const Volume& each) { return each.policy.isShared; }))
+  if (!dependsOnOtherPart(site, snapshotId) &&
+      std::ranges::none_of(volumes, [](const Volume& each) { return each.policy.isShared; }))
     co_return co_await capture;
 
   const std::string path = newMarker(site.directory, unconfirmedMarkers);
