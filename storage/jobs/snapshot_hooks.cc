@@ -20,6 +20,7 @@ namespace {
 constexpr milliseconds checkPreEvery(250);
 // From this status on, the engine could not start the command, or a signal has ended it.
 constexpr uint64_t firstAbnormalStatus = 126;
+constexpr const char* containerEnded = "the container ended during ";
 // In place of a node: the hook is owed only to a container that replaces this one.
 constexpr const char* onlySuccessor = "successor";
 // A hook waits with this error for a container that no operation is about to start.
@@ -53,8 +54,9 @@ base::Task<std::string> startTimeOf(Site& site, User user) {
   const catalog::NodeReply reply = co_await site.context.nodeClient.inspect(user.node, user.id);
   const rapidjson::Document json = base::parseJson(reply.body);
   const rapidjson::Value& state = base::child(json, "State");
-  co_return base::text(state, "Status") == "running" ? std::string(base::text(state, "StartedAt"))
-                                                     : std::string();
+  co_return base::isTrue(state, "Running") && !base::isTrue(state, "Restarting")
+      ? std::string(base::text(state, "StartedAt"))
+      : std::string();
 }
 
 base::Task<> noteIfOwed(base::Task<> hook, User user, std::vector<User>& owed) {
@@ -183,7 +185,7 @@ base::Task<> SnapshotHooks::runHook(User user, bool isBefore) {
     // The engine reports the end of an exec before that of its container.
     co_await base::sleepFor(site_.context.loop, std::chrono::seconds(1));
     const std::string now = co_await startTimeOf(site_, user);
-    if (now.empty() || now != began) throw std::runtime_error("the container ended during " + hook);
+    if (now.empty() || now != began) throw std::runtime_error(containerEnded + hook);
   }
   if (status != 0) throw std::runtime_error(hook + " exited with status " + std::to_string(status));
 }
@@ -243,7 +245,8 @@ base::Task<> SnapshotHooks::runOwed(std::string node, std::string container) {
     throw std::runtime_error("another snapshot of container " + user.name + " is being taken");
   const std::string error = co_await errorOf(runHook(user, false));
   if (error.empty()) co_return;
-  if (!isCommandError(error)) throw std::runtime_error(error);
+  // A hook can end its own container each time, so this attempt is the last.
+  if (!isCommandError(error) && !error.starts_with(containerEnded)) throw std::runtime_error(error);
   reportUnfinished(site_, error);
 }
 
