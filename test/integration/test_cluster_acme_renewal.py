@@ -2,36 +2,20 @@
 
 import base64
 import contextlib
-import json
 import os
 import re
-import subprocess
 from pathlib import Path
 
 import pytest
 
 from harness.cluster import form
 from harness.engine import wait_until
+from harness.pebble import pebble, running_config
 from harness.spanning import inside, tidy
 from test_cluster_balance import serve
 from test_cluster_balance_settings import authority, shown  # noqa: F401  (authority is a fixture)
 
 LONG_NAME = "preview-of-a-branch-with-a-rather-long-name.staging.apps.shop.example"
-
-
-def pebble_config():
-    return json.loads(Path(os.environ["CURL_CA_BUNDLE"]).with_name("config").read_text())["pebble"]
-
-
-@contextlib.contextmanager
-def listening(host, port, *command):
-    environment = os.environ | {"PEBBLE_VA_NOSLEEP": "1", "PEBBLE_WFE_NONCEREJECT": "0"}
-    with subprocess.Popen([*host.inside("net"), *command], env=environment, stdout=subprocess.DEVNULL) as server:
-        try:
-            wait_until(lambda: f":{port}" in host.run("ss", "-ltn"), 30)
-            yield f"https://{host.address}:{port}/dir"
-        finally:
-            server.kill()
 
 
 @contextlib.contextmanager
@@ -66,13 +50,10 @@ def renewal_id(node, name):
 def test_a_bound_account_and_a_long_name(start_node, lab, authority, tmp_path, by_tls):  # noqa: F811
     key = base64url(os.urandom(32))
     (tmp_path / "key").write_text(key + "\n")
-    config = pebble_config() | {
-        "listenAddress": "0.0.0.0:14001", "managementListenAddress": "0.0.0.0:15001",
+    config = running_config() | {
         "certificateValidityPeriod": 6 * 86400,
         "externalAccountBindingRequired": True, "externalAccountMACKeys": {"team": key}}  # fmt: skip
-    (tmp_path / "config").write_text(json.dumps({"pebble": config}))
-    pebble = ["pebble", "-config", tmp_path / "config", "-dnsserver", "127.0.0.1:8053"]
-    with (listening(lab.hosts[0], 14001, *pebble) as url,
+    with (pebble(lab.hosts[0], tmp_path, config, 14001) as url,
           serving(start_node, LONG_NAME, f"--acme-server={url}", f"--acme-tls-alpn={by_tls}", "--acme-eab-kid=team",
                   f"--acme-eab-key-file={tmp_path}/key") as nodes):  # fmt: skip
         for node in nodes:
@@ -84,10 +65,11 @@ def test_a_bound_account_and_a_long_name(start_node, lab, authority, tmp_path, b
 
 def test_a_revoked_certificate_is_renewed(start_node, lab, authority, tmp_path):  # noqa: F811
     mock = ["/usr/bin/python3", Path(__file__).parent / "harness/renewal_server.py", authority, "14002",
-            pebble_config()["certificate"], pebble_config()["privateKey"], tmp_path]  # fmt: skip
+            running_config()["certificate"], running_config()["privateKey"], tmp_path]  # fmt: skip
     asked = tmp_path / "asked"
     asked.touch()
-    with (listening(lab.hosts[0], 14002, *mock) as url,
+    url = f"https://{lab.hosts[0].address}:14002/dir"
+    with (lab.hosts[0].server(14002, *mock),
           serving(start_node, "shop.example", f"--acme-server={url}") as (one, two)):  # fmt: skip
         await_certificate(one, "shop.example")
         first = renewal_id(one, "shop.example")

@@ -48,13 +48,8 @@ class Target:
 def target(lab, tmp_path):
     host, file = lab.hosts[0], tmp_path / "posted"
     file.touch()
-    command = [*host.inside("net"), sys.executable, "-c", RECEIVER, file]
-    with subprocess.Popen(command, stderr=subprocess.DEVNULL) as server:
-        try:
-            wait_until(lambda: ":9000" in host.run("ss", "-ltn"), what="the receiver")
-            yield Target(host, file)
-        finally:
-            server.kill()
+    with host.server(9000, sys.executable, "-c", RECEIVER, file):
+        yield Target(host, file)
 
 
 @pytest.fixture

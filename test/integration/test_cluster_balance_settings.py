@@ -2,7 +2,6 @@
 server, which is Let's Encrypt's own for tests (pebble), the log of requests, and their figures."""
 
 import json
-import os
 import subprocess
 import tempfile
 from pathlib import Path
@@ -11,11 +10,12 @@ import pytest
 
 from harness.cluster import clustered, run_on
 from harness.engine import wait_until
+from harness.pebble import pebble
 from harness.spanning import inside, tidy
 from test_cluster_balance import ENTRIES, answering, ask, serve
 from test_cluster_traefik import ECHO
 
-PORT, RULES = 14000, "traefik.http.routers"
+RULES = "traefik.http.routers"
 
 
 def make_certificate(folder, name, *names):
@@ -32,24 +32,13 @@ def authority(lab, workdir):
     """An ACME server on the first host, for which every name is the second one's."""
     host, folder = lab.hosts[0], Path(tempfile.mkdtemp(prefix="pebble-", dir=workdir))
     certificate, key = make_certificate(folder, "pebble", f"IP:{host.address}")
-    config = {"listenAddress": f"0.0.0.0:{PORT}", "managementListenAddress": "0.0.0.0:15000", "httpPort": 80, "tlsPort": 443,
-              "certificate": str(certificate), "privateKey": str(key)}  # fmt: skip
-    (folder / "config").write_text(json.dumps({"pebble": config}))
-    quick = os.environ | {"PEBBLE_VA_NOSLEEP": "1", "PEBBLE_WFE_NONCEREJECT": "0"}
-    with (folder / "log").open("w") as log:
-        names = subprocess.Popen(
-            [*host.inside("net"), "pebble-challtestsrv", "-defaultIPv4", lab.hosts[1].address, "-defaultIPv6", "",
-             "-http01", "", "-https01", "", "-tlsalpn01", "", "-dns01", ":8053", "-management", ":8055"],
-            stdout=log, stderr=log)  # fmt: skip
-        server = subprocess.Popen([*host.inside("net"), "pebble", "-config", folder / "config", "-dnsserver", "127.0.0.1:8053"],
-                                  stdout=log, stderr=log, env=quick)  # fmt: skip
-    # What droverd starts trusts it.
-    os.environ["CURL_CA_BUNDLE"] = str(certificate)
-    yield f"https://{host.address}:{PORT}/dir"
-    del os.environ["CURL_CA_BUNDLE"]
-    for each in (server, names):
-        each.kill()
-        each.wait()
+    config = {"httpPort": 80, "tlsPort": 443, "certificate": str(certificate), "privateKey": str(key)}
+    names = ["pebble-challtestsrv", "-defaultIPv4", lab.hosts[1].address, "-defaultIPv6", "", "-http01", "",
+             "-https01", "", "-tlsalpn01", "", "-dns01", ":8053", "-management", ":8055"]  # fmt: skip
+    with host.server(8053, *names), pebble(host, folder, config) as url, pytest.MonkeyPatch.context() as patch:
+        # What droverd starts trusts it.
+        patch.setenv("CURL_CA_BUNDLE", str(certificate))
+        yield url
 
 
 @pytest.fixture(scope="module")

@@ -1,6 +1,5 @@
 """Notifications to a real mail server (aiosmtpd), a real Alertmanager, and a mock of a rate limit."""
 
-import contextlib
 import email
 import email.policy
 import json
@@ -51,16 +50,6 @@ http.server.HTTPServer(("127.0.0.1", 9000), Receiver).serve_forever()
 LOGIN = "ops%40example.com:s3cret%2F%22"
 
 
-@contextlib.contextmanager
-def serving(host, port, *command):
-    with subprocess.Popen([*host.inside("net"), *command], stderr=subprocess.DEVNULL) as server:
-        try:
-            wait_until(lambda: f":{port} " in host.run("ss", "-ltn"), 30, what=f"port {port}")
-            yield
-        finally:
-            server.kill()
-
-
 def add_target(node, name, url, *options):
     drover(node, "notify", "add", name, "--url-file", "-", *options, input=url.encode())
 
@@ -82,7 +71,7 @@ def test_mail_is_sent_with_encryption_and_a_password(lab, start_node, tmp_path, 
         add_target(node, name, url, "--from", "drover@example.com", "--to", f"{name}@example.com",
                    "--to", "all@example.com", "--event", event)  # fmt: skip
 
-    with serving(node.host, 25, sys.executable, "-c", MAIL_SERVER, mailbox, certificate, key):
+    with node.host.server(25, sys.executable, "-c", MAIL_SERVER, mailbox, certificate, key):
         add("starttls", f"smtp://{LOGIN}@127.0.0.1:587", "container-died")
         add("tls", f"smtps://{LOGIN}@127.0.0.1")
         add("relay", "plain-smtp://127.0.0.1")
@@ -113,7 +102,7 @@ def test_mail_is_sent_with_encryption_and_a_password(lab, start_node, tmp_path, 
 def test_a_retry_waits_as_long_as_the_receiver_asks(start_node, tmp_path):
     node, file = start_node(1), tmp_path / "times"
     node.init()
-    with serving(node.host, 9000, sys.executable, "-c", LIMITED_RECEIVER, file):
+    with node.host.server(9000, sys.executable, "-c", LIMITED_RECEIVER, file):
         add_target(node, "limited", "http://127.0.0.1:9000", "--event", "container-died")
         run_on(node, node, "dies", "sh", "-c", "exit 3")
         wait_until(lambda: len(lines_of(file)) == 2, 60, what="the retry")
@@ -139,7 +128,7 @@ def test_every_node_warns_of_a_target_that_has_missed_an_event(start_node, tmp_p
     assert one.api.get("/drover/notifications").json()[0]["FailingOn"] == [two.name]
 
     receiver = (sys.executable, "-c", CHAT_SERVICES, tmp_path / "received")
-    with serving(one.host, 9000, *receiver), serving(two.host, 9000, *receiver):
+    with one.host.server(9000, *receiver), two.host.server(9000, *receiver):
         drover(one, "notify", "test", "ops")
     wait_until(lambda: not warnings(), 30, what="the end of the warning")
 
@@ -165,12 +154,12 @@ def test_alertmanager_gets_the_alerts_back_after_its_restart(start_node, tmp_pat
     drover(one, "alert", "rule", "set", "node-down", "--for", "1s")
     add_target(one, "alerts", url, "--type", "alertmanager")
     add_target(one, "events", url, "--type", "alertmanager", "--event", "node-down")
-    with serving(one.host, 9093, *alertmanager):
+    with one.host.server(9093, *alertmanager):
         lose(three, [one, two])
         wait_until(lambda: len(active()) == 2, 90, 0.5, what=active)
         before = active()["rule"]
         assert before["labels"]["instance"] == three.name and before["startsAt"] <= before["updatedAt"]
-    with serving(one.host, 9093, *alertmanager):
+    with one.host.server(9093, *alertmanager):
         wait_until(lambda: len(active()) == 2, 120, 0.5, what=active)
         assert active()["rule"]["startsAt"] == before["startsAt"]
         three.start()
@@ -217,7 +206,7 @@ def test_discord_telegram_and_ntfy_get_their_own_formats(start_node, tmp_path):
     for kind, why in [("telegram", "chat_id=CHAT"), ("ntfy", "topic")]:
         add = ("notify", "add", "wrong", "--type", kind, "--url-file", "-")
         assert why in plugin.error(node, *add, input=b"https://example.com/")
-    with serving(node.host, 9000, sys.executable, "-c", CHAT_SERVICES, received):
+    with node.host.server(9000, sys.executable, "-c", CHAT_SERVICES, received):
         drover(node, "notify", "test", "ntfy")
         assert [json.loads(each)[0] for each in lines_of(received)] == ["/ale"]
         assert "no such" in plugin.error(node, "notify", "test", "nosuch")
@@ -232,7 +221,7 @@ def test_a_test_says_which_node_cannot_send_and_why(start_node, tmp_path):
     form(nodes)
     add_target(one, "local", "http://127.0.0.1:9000/alerts", "--type", "ntfy")
     add_target(one, "wrong", "http://127.0.0.1:9000/bot1:key/sendMessage?chat_id=123456", "--type", "telegram")
-    with serving(one.host, 9000, sys.executable, "-c", CHAT_SERVICES, tmp_path / "received"):
+    with one.host.server(9000, sys.executable, "-c", CHAT_SERVICES, tmp_path / "received"):
         assert f"node {two.name} cannot send" in plugin.error(one, "notify", "test", "local")
         why = plugin.error(one, "notify", "test", "wrong")
         assert "HTTP status 400: chat not found" in why and "bot1:key" not in why and "123456" not in why

@@ -1,16 +1,14 @@
 """External DNS on real engines, with Knot as the zone's server and Pebble as the ACME server."""
 
-import json
-import os
 import shutil
 import signal
-import subprocess
 
 import pytest
 
 from harness.cluster import await_agreement, await_voters, clustered, lose, run_on
 from harness.engine import wait_until
 from harness.knot import Knot
+from harness.pebble import pebble
 from harness.plugin import drover, error, rows, run
 from harness.providers import provider_dir
 from test_cluster_balance import ENTRIES, answering, serve
@@ -46,14 +44,10 @@ def knot(lab, workdir):
 def authority(knot):
     """Pebble, which looks up challenges at Knot."""
     certificate, key = make_certificate(knot.directory, "pebble", f"IP:{knot.host.address}")
-    config = {"listenAddress": "0.0.0.0:14000", "certificate": str(certificate), "privateKey": str(key)}
-    (knot.directory / "pebble.json").write_text(json.dumps({"pebble": config}))
-    command = [*knot.host.inside("net"), "pebble", "-config", knot.directory / "pebble.json", "-dnsserver", knot.server]
-    quick = os.environ | {"PEBBLE_VA_NOSLEEP": "1", "PEBBLE_WFE_NONCEREJECT": "0"}
-    with subprocess.Popen(command, env=quick) as server, pytest.MonkeyPatch.context() as patch:
+    config = {"certificate": str(certificate), "privateKey": str(key)}
+    with pebble(knot.host, knot.directory, config, dns=knot.server) as url, pytest.MonkeyPatch.context() as patch:
         patch.setenv("CURL_CA_BUNDLE", str(certificate))
-        yield f"https://{knot.host.address}:14000/dir"
-        server.kill()
+        yield url
 
 
 @pytest.fixture(scope="module")

@@ -29,6 +29,8 @@ async function startAuthority(certificate: string, privateKey: string): Promise<
   await startInHost("pebble-challtestsrv", "-defaultIPv4", "127.0.0.1", "-dns01", "127.0.0.1:8053", ...off);
   const quick = ["PEBBLE_VA_NOSLEEP=1", "PEBBLE_WFE_NONCEREJECT=0"];
   await startInHost("env", ...quick, "pebble", "-config", config, "-dnsserver", "127.0.0.1:8053");
+  // It generates RSA keys before it listens, which can take many seconds.
+  await expect.poll(() => lab("exec", "1", "ss", "-ltn"), { timeout: 120_000 }).toContain(":14000 ");
   return "https://127.0.0.1:14000/dir";
 }
 

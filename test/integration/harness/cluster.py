@@ -66,6 +66,25 @@ class Host(Engine):
         return done.stdout.decode()
 
     @contextlib.contextmanager
+    def server(self, port, *command):
+        """Runs a server in the host's network. The block starts when it listens on the TCP port."""
+        with (tempfile.NamedTemporaryFile() as log,
+              subprocess.Popen([*self.inside("net"), *command], stdout=log, stderr=log) as process):  # fmt: skip
+
+            def output():
+                return f"the server on port {port}: {Path(log.name).read_text()}"
+
+            def listens():
+                assert process.poll() is None, output()
+                return self.run("ss", "-Hltn", f"sport = :{port}")
+
+            try:
+                wait_until(listens, 120, every=0.1, what=output)
+                yield
+            finally:
+                process.kill()
+
+    @contextlib.contextmanager
     def client_of(self, address, port):
         """While it lasts the host has a TCP connection there, on which it says nothing."""
         script = f"exec 3<>/dev/tcp/{address}/{port} && echo connected && read"
