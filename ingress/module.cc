@@ -197,7 +197,7 @@ std::map<std::string, std::string> Module::failingRoutes() const {
     if (!each.isWanted || !each.route || !each.route->router.isTls) continue;
     for (const labels::Condition& condition : each.route->router.any) {
       const auto order = orders.orders().find(exactHost(condition));
-      if (order != orders.orders().end() && order->second.failures > 0 &&
+      if (order != orders.orders().end() && !order->second.reason.empty() &&
           !balancer.done().certificates.has(order->first))
         failing.try_emplace(each.name,
                             "it has no certificate for " + order->first +

@@ -8,6 +8,7 @@
 
 #include <algorithm>
 #include <cctype>
+#include <charconv>
 #include <ctime>
 #include <filesystem>
 #include <memory>
@@ -137,7 +138,41 @@ std::string writeScript(const std::string& path, std::string_view text) {
   return path;
 }
 
-OrderOutcome failureOf(const base::CommandResult& result) {
+// Explains the exit status of curl.
+std::string connectionErrorOf(int status) {
+  switch (status) {
+    case 6:
+      return "its name does not resolve";
+    case 7:
+      return "the connection failed";
+    case 28:
+      return "the connection timed out";
+    case 35:
+      return "the TLS handshake failed";
+    case 60:
+      return "its certificate is not trusted";
+    default:
+      return "curl exited with status " + std::to_string(status);
+  }
+}
+
+// With ACME version 2, dehydrated uses GET only for the directory, which is its first request.
+std::optional<int> directoryErrorOf(std::string_view errors) {
+  constexpr std::string_view statusKey = "; curl returned with ";
+  const size_t key = errors.find(statusKey, errors.find("Problem connecting to server (get for "));
+  if (key == std::string_view::npos) return std::nullopt;
+  errors.remove_prefix(key + statusKey.size());
+  int status = 0;
+  std::from_chars(errors.data(), errors.data() + errors.size(), status);
+  return status;
+}
+
+OrderOutcome failureOf(const AcmeServer& server, const base::CommandResult& result) {
+  if (const std::optional<int> status = directoryErrorOf(result.err))
+    return {.pem = "",
+            .fault = "cannot reach the ACME server " + directoryUrl(server) + ": " +
+                     connectionErrorOf(*status),
+            .isUnreachable = true};
   if ((result.out + result.err).find("requires an external account") != std::string::npos)
     return {"",
             "the ACME server requires external account binding; set acme_eab_kid and "
@@ -232,7 +267,7 @@ OrderOutcome orderCertificate(const AcmeServer& server, const std::string& accou
     std::vector<std::string> words = begin;
     words.insert(words.end(), more.begin(), more.end());
     base::CommandResult done = runDehydrated(words);
-    if (done.status != 0) return failureOf(done);
+    if (done.status != 0) return failureOf(server, done);
   }
   std::string pem =
       fileContent(certificate + "/fullchain.pem") + fileContent(certificate + "/privkey.pem");

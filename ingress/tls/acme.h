@@ -42,6 +42,7 @@ struct OrderOutcome {
   std::string pem;  // the chain and its key; empty: the order failed
   std::string fault = {};
   std::optional<std::chrono::seconds> retryAfter = {};  // if the server said when to try again
+  bool isUnreachable = false;  // the server has not seen the order, so no rate limit counts it
 };
 // Orders a certificate for the host, or for "*.example.com". Blocks; each attempt takes up to three
 // minutes. `directory`: for files.

@@ -27,6 +27,7 @@ constexpr milliseconds orderDelay(500), lookForChallenge(50);
 constexpr int64_t againAfter = 10 * 60;
 // Servers allow a few failures an hour.
 constexpr base::Backoff orderBackoff(std::chrono::minutes(15), std::chrono::hours(12));
+constexpr base::Backoff connectBackoff(std::chrono::seconds(10), std::chrono::minutes(15));
 
 std::optional<CertificateOrders::Order> decodeOrder(std::string_view,
                                                     const cluster::ObjectVersion& stored) {
@@ -94,6 +95,7 @@ void CertificateOrders::follow(catalog::RecordFeed& feed) {
 void CertificateOrders::setServer(const AcmeServer& server) {
   parts_.server = server;
   renewals_.setServer(server);
+  failedConnections_.clear();
   orders_.clear();
   if (!parts_.nodes.clustered()) return;
   learnAccount();
@@ -235,12 +237,16 @@ base::Task<> CertificateOrders::order(std::string host) {
   order.shown.clear();
   order.state = outcome.pem.empty() ? "invalid" : "valid";
   order.reason = outcome.fault;
+  if (!outcome.isUnreachable) failedConnections_.erase(host);
   if (!outcome.pem.empty()) {
     order.failures = 0;
     order.issued = {order.server, base::sha256(outcome.pem), std::time(nullptr)};
     parts_.log.info("certificate issued", {{"host", host}});
   } else {
-    const int64_t pause = orderBackoff.delayAfter(order.failures++) / std::chrono::seconds(1);
+    const milliseconds delay = outcome.isUnreachable
+                                   ? connectBackoff.delayAfter(failedConnections_[host]++)
+                                   : orderBackoff.delayAfter(order.failures++);
+    const int64_t pause = delay / std::chrono::seconds(1);
     order.notBefore =
         std::time(nullptr) + (outcome.retryAfter ? outcome.retryAfter->count() : pause);
     parts_.log.warn("failed to obtain a certificate", {{"host", host}, {"reason", order.reason}});

@@ -95,6 +95,7 @@ class CertificateOrders {
   std::string account_, thumbprint_;
   std::function<void()> changed_;
   std::map<std::string, Order> orders_;
+  std::map<std::string, uint64_t> failedConnections_;  // in a row, by host
   catalog::Controller controller_;
   EarlyRenewals renewals_;
 };

@@ -1,4 +1,4 @@
-"""A change of the ACME server, as from staging to production, with two instances of Pebble."""
+"""An ACME server that is unreachable, and a change of the server, as from staging to production."""
 
 from harness.cluster import form
 from harness.engine import wait_until
@@ -28,4 +28,20 @@ def test_certificates_are_replaced_when_the_server_changes(start_node, authority
             node.start()
         for node in nodes:
             wait_until(lambda: is_replaced(node), 90, what=lambda: node.api.get("/drover/certificates").json())
+    tidy(nodes)
+
+
+def test_an_order_is_retried_soon_if_the_server_is_unreachable(start_node, lab, authority, tmp_path):  # noqa: F811
+    url = f"https://{lab.hosts[0].address}:14001/dir"
+    nodes = [start_node(number, f"--acme-server={url}") for number in (1, 2)]
+    form(nodes)
+    serve(nodes[0], nodes[0], "shop", {"io.drover.lb.shop.host": "shop.example", "io.drover.lb.shop.tls": "true"})
+
+    def reasons():
+        return [each["Reason"] for each in nodes[0].api.get("/drover/certificates").json()["Orders"]]
+
+    wait_until(lambda: reasons() == [f"cannot reach the ACME server {url}: the connection failed"], 60, what=reasons)
+    with pebble(lab.hosts[0], tmp_path, running_config(), 14001):
+        wait_until(lambda: "Pebble Intermediate" in shown(nodes[0], "shop.example"), 90, what=reasons)
+    wait_until(lambda: reasons() == [""], what=reasons)
     tidy(nodes)
