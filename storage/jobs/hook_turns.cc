@@ -1,18 +1,14 @@
 #include "storage/jobs/hook_turns.h"
 
 #include <algorithm>
-#include <fstream>
 #include <set>
-#include <sstream>
 #include <utility>
 
 #include "base/hash.h"
 #include "base/scope_guard.h"
-#include "storage/jobs/followers.h"
+#include "storage/jobs/hook_markers.h"
 #include "storage/jobs/unconfirmed_snapshots.h"
 #include "storage/jobs/users.h"
-#include "storage/worker/cluster_markers.h"
-#include "storage/worker/markers.h"
 
 namespace storage {
 namespace {
@@ -48,24 +44,6 @@ std::vector<Turn> turnsOf(const Site& site, const std::string& container) {
     if (node.up) site.context.records.eachOf(node.id, prefix, add);
   }
   return turns;
-}
-
-// The hooks in cluster markers cannot run without a quorum, so they do not count then.
-std::set<std::string> containersWithOwedHooks(const Site& site) {
-  std::set<std::string> ids;
-  const auto read = [&](std::istream& lines) {
-    for (std::string node, id; lines >> node >> id;) ids.insert(replacementOf(site, id));
-  };
-  for (const std::string& path : leftMarkers(site.directory, hookMarkers, {})) {
-    std::ifstream file(path);
-    read(file);
-  }
-  if (!site.context.leadership.hasQuorum()) return ids;
-  for (const auto& [name, content] : listClusterMarkers(site, hookMarkers)) {
-    std::istringstream lines(content);
-    read(lines);
-  }
-  return ids;
 }
 
 // Returns the name of a container for which this snapshot has to wait, or an empty string.
@@ -169,22 +147,6 @@ bool isConfirmationUnread(const Site& site, const std::string& key) {
 }
 
 }  // namespace
-
-std::string replacementOf(const Site& site, const std::string& id) {
-  const catalog::ContainerIndex::Entry* entry = site.context.index.find(id).entry;
-  const std::optional<User> task = entry ? recordedUser(site, *entry) : std::nullopt;
-  if (!entry || !task || !task->isTask()) return currentIdOf(site, id);
-  if (task->isActive() && site.peers.isUp(std::string(entry->second.owner.text()))) return id;
-  const std::string slot = task->slot() + ".";
-  for (const cluster::Node& node : site.context.nodes.nodes()) {
-    for (const auto& [key, other] : site.context.index.of(node.id)) {
-      const std::string* name =
-          catalog::findLabel(other->second.labels, "com.docker.swarm.task.name");
-      if (node.up && other->second.running && name && name->starts_with(slot)) return other->first;
-    }
-  }
-  return id;
-}
 
 base::Task<> awaitFreeHooks(Site& site, std::string snapshotId, std::vector<Volume> volumes,
                             Progress progress) {

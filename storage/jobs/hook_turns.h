@@ -12,13 +12,6 @@
 
 namespace storage {
 
-// The prefix of the files and cluster markers that record the `post` hooks that are owed.
-inline constexpr const char* hookMarkers = "hooks-";
-
-// Returns the ID of the container that has taken this one's place, or else its own. The next task
-// in the same slot takes the place of a task.
-std::string replacementOf(const Site& site, const std::string& id);
-
 // Waits until no other snapshot uses the hooks of the volumes' writers, and none of them is owed a
 // `post`. Throws after 15 minutes. Call it before taking locks, so that the wait delays no sync.
 base::Task<> awaitFreeHooks(Site& site, std::string snapshotId, std::vector<Volume> volumes,

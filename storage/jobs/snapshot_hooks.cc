@@ -7,6 +7,7 @@
 #include "base/duration.h"
 #include "base/scope_guard.h"
 #include "storage/jobs/followers.h"
+#include "storage/jobs/hook_markers.h"
 #include "storage/jobs/hook_turns.h"
 #include "storage/jobs/shared_users.h"
 #include "storage/jobs/stop_markers.h"
