@@ -10,6 +10,12 @@
 
 namespace storage {
 
+std::vector<OwedHook> parseOwedHooks(std::istream&& lines) {
+  std::vector<OwedHook> hooks;
+  for (OwedHook each; lines >> each.node >> each.container;) hooks.push_back(each);
+  return hooks;
+}
+
 std::string replacementOf(const Site& site, const std::string& id) {
   const catalog::ContainerIndex::Entry* entry = site.context.index.find(id).entry;
   const std::optional<User> task = entry ? recordedUser(site, *entry) : std::nullopt;
@@ -28,18 +34,14 @@ std::string replacementOf(const Site& site, const std::string& id) {
 
 std::set<std::string> containersWithOwedHooks(const Site& site) {
   std::set<std::string> ids;
-  const auto read = [&](std::istream& lines) {
-    for (std::string node, id; lines >> node >> id;) ids.insert(replacementOf(site, id));
+  const auto add = [&](const std::vector<OwedHook>& hooks) {
+    for (const OwedHook& each : hooks) ids.insert(replacementOf(site, each.container));
   };
-  for (const std::string& path : leftMarkers(site.directory, hookMarkers, {})) {
-    std::ifstream file(path);
-    read(file);
-  }
+  for (const std::string& path : leftMarkers(site.directory, hookMarkers, {}))
+    add(parseOwedHooks(std::ifstream(path)));
   if (!site.context.leadership.hasQuorum()) return ids;
-  for (const auto& [name, content] : listClusterMarkers(site, hookMarkers)) {
-    std::istringstream lines(content);
-    read(lines);
-  }
+  for (const auto& [name, content] : listClusterMarkers(site, hookMarkers))
+    add(parseOwedHooks(std::istringstream(content)));
   return ids;
 }
 

@@ -2,8 +2,10 @@
 
 // The files and cluster markers that record the `post` hooks that are owed to containers.
 
+#include <istream>
 #include <set>
 #include <string>
+#include <vector>
 
 #include "storage/worker/site.h"
 
@@ -11,6 +13,13 @@ namespace storage {
 
 // The prefix of their names.
 inline constexpr const char* hookMarkers = "hooks-";
+
+// One line of a marker.
+struct OwedHook {
+  std::string node, container;  // IDs
+  std::string line() const { return node + " " + container + "\n"; }
+};
+std::vector<OwedHook> parseOwedHooks(std::istream&& lines);
 
 // Returns the ID of the container that has taken this one's place, or else its own. The next task
 // in the same slot takes the place of a task.

@@ -40,7 +40,7 @@ std::string owedHooksOf(const std::vector<User>& users, const char* node = nullp
   std::string owed;
   for (const User& each : users) {
     if (labels::snapshotHooksOf(each.labels).post.empty()) continue;
-    owed.append(node ? node : each.node.id.text()).append(" ").append(each.id).append("\n");
+    owed += OwedHook{std::string(node ? node : each.node.id.text()), each.id}.line();
   }
   return owed;
 }
@@ -77,15 +77,16 @@ void reportUnfinished(Site& site, const std::string& error) {
   site.reports.notify("snapshot-failed", "after an interrupted snapshot, " + error);
 }
 
-using OwedHook = std::function<base::Task<>(std::string node, std::string container)>;
+using HookRunner = std::function<base::Task<>(std::string node, std::string container)>;
 
 // Returns the lines of the hooks that cannot run yet, and sets `error` to the last reason.
-base::Task<std::string> runOwedHooks(const OwedHook& run, std::istream& lines, std::string& error) {
+base::Task<std::string> runOwedHooks(const HookRunner& run, std::vector<OwedHook> hooks,
+                                     std::string& error) {
   std::string left;
-  for (std::string node, container; lines >> node >> container;) {
-    std::string why = co_await errorOf(run(node, container));
+  for (const OwedHook& each : hooks) {
+    std::string why = co_await errorOf(run(each.node, each.container));
     if (why.empty()) continue;
-    left.append(node).append(" ").append(container).append("\n");
+    left += each.line();
     if (why != awaitsStart) error = std::move(why);
   }
   co_return left;
@@ -253,18 +254,18 @@ base::Task<> SnapshotHooks::runOwed(std::string node, std::string container) {
 
 base::Task<> SnapshotHooks::reconcile() {
   std::string error;
-  const OwedHook run = std::bind_front(&SnapshotHooks::runOwed, this);
+  const HookRunner run = std::bind_front(&SnapshotHooks::runOwed, this);
   const std::vector<std::string> files = leftMarkers(site_.directory, hookMarkers, markers_);
   for (const std::string& path : files) {
-    std::ifstream file(path);
-    const std::string left = co_await runOwedHooks(run, file, error);
+    const std::vector<OwedHook> hooks = parseOwedHooks(std::ifstream(path));
+    const std::string left = co_await runOwedHooks(run, hooks, error);
     if (!left.empty()) controller_.wakeAfter(checkStoppedContainerEvery);
     co_await saveOwedHooks(site_, path, left);
   }
   const ClusterMarkers markers = co_await leftClusterMarkers(site_, hookMarkers, markers_);
   for (const auto& each : markers) {
-    std::istringstream lines(each.second);
-    const std::string left = co_await runOwedHooks(run, lines, error);
+    const std::vector<OwedHook> hooks = parseOwedHooks(std::istringstream(each.second));
+    const std::string left = co_await runOwedHooks(run, hooks, error);
     if (!left.empty()) controller_.wakeAfter(checkStoppedContainerEvery);
     if (left != each.second || left.empty()) co_await updateClusterMarker(site_, each.first, left);
   }
