@@ -26,6 +26,8 @@ constexpr const char* containerEnded = "the container ended during ";
 constexpr const char* onlySuccessor = "successor";
 // A hook waits with this error for a container that no operation is about to start.
 constexpr const char* awaitsStart = "the container is stopped";
+// A hook can end its own container each time, so it is not repeated forever.
+constexpr int maxEndedAttempts = 5;
 constexpr std::chrono::seconds checkStoppedContainerEvery(30);
 
 Arguments commandOfExec(const rapidjson::Value& exec) {
@@ -246,10 +248,12 @@ base::Task<> SnapshotHooks::runOwed(std::string node, std::string container) {
   if (isHookTurnTaken(site_, container))
     throw std::runtime_error("another snapshot of container " + user.name + " is being taken");
   const std::string error = co_await errorOf(runHook(user, false));
-  if (error.empty()) co_return;
-  // A hook can end its own container each time, so this attempt is the last.
-  if (!isCommandError(error) && !error.starts_with(containerEnded)) throw std::runtime_error(error);
-  reportUnfinished(site_, error);
+  const bool isRepeated = error.starts_with(containerEnded)
+                              ? ++endedAttempts_[recorded] < maxEndedAttempts
+                              : !error.empty() && !isCommandError(error);
+  if (isRepeated) throw std::runtime_error(error);
+  endedAttempts_.erase(recorded);
+  if (!error.empty()) reportUnfinished(site_, error);
 }
 
 base::Task<> SnapshotHooks::reconcile() {

@@ -3,6 +3,7 @@
 // Runs the commands io.drover.snapshot.pre and .post. A file records each `post` that is owed, so
 // that an application does not stay locked after a cancellation or a restart of droverd.
 
+#include <map>
 #include <set>
 #include <string>
 #include <vector>
@@ -26,7 +27,8 @@ class SnapshotHooks {
   base::Task<> reconcile();
 
   Site& site_;
-  std::set<std::string> markers_;  // of snapshots that are under way
+  std::set<std::string> markers_;             // of snapshots that are under way
+  std::map<std::string, int> endedAttempts_;  // of an owed `post`, by container
   catalog::Controller controller_;
 };
 

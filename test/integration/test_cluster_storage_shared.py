@@ -469,13 +469,20 @@ def test_a_group_on_two_homes_is_captured_between_the_hooks(site, tmp_path, cons
     assert not (tmp_path / "dump").exists()
 
 
-def test_a_post_hook_that_ends_with_its_container_runs_again(site, tmp_path):
+@pytest.mark.parametrize("endings", [1, 3, 6])
+def test_a_post_hook_that_ends_with_its_container_runs_again(site, tmp_path, endings):
     app = shared_volume(site, tmp_path, STOPS | {"snapshot.consistency": "none"})
-    hooks = {"snapshot.pre": "touch /data/locked",
-             "snapshot.post": "mkdir /data/first && sleep 1d; rm /data/locked"}  # fmt: skip
+    post = f"echo >>/data/posts; [ $(wc -l </data/posts) -gt {endings} ] || sleep 1d; rm /data/locked"
+    hooks = {"snapshot.pre": "touch /data/locked", "snapshot.post": post}
     name = writer(app, tmp_path, app.home, hooks, trap="trap exit TERM")
-    job = app.do("snapshot", "--detach").strip()
-    eventually((tmp_path / "first").exists, "post runs")
-    site.docker("restart", name)
+    job, posts = app.do("snapshot", "--detach").strip(), tmp_path / "posts"
+    for attempt in range(1, endings + 1):
+        eventually(lambda: posts.exists() and len(posts.read_text()) == attempt, "post runs")  # noqa: B023
+        site.docker("restart", name)
     assert "the container ended during" in site.job(job)["Error"]
-    eventually(lambda: not (tmp_path / "locked").exists(), "post runs again")
+    if endings < 6:
+        eventually(lambda: not (tmp_path / "locked").exists(), "post finishes")
+    else:
+        eventually(lambda: "cannot finish an interrupted snapshot" in app.home.log(), "drover gives up")
+        eventually(lambda: not any(app.home.directory.glob("state/storage/hooks-*")), "post is no longer owed")
+        assert len(posts.read_text()) == endings
