@@ -71,14 +71,17 @@ base::Task<> Meetings::convene(std::string operation, std::map<std::string, std:
     base::Task<std::string> part = node == peers_.self()
                                        ? serve(own, json.text())
                                        : peers_.call(node, operation, json.text(), longestJob);
-    parts.push_back(attend(id, discardResult(std::move(part))));
+    parts.push_back(attend(id, node, discardResult(std::move(part))));
   }
   co_await runAll(std::move(parts));
   if (!meetings_[id].error.empty()) throw base::ApiError(409, meetings_[id].error);
 }
 
-base::Task<> Meetings::attend(std::string id, base::Task<> part) {
+base::Task<> Meetings::attend(std::string id, std::string node, base::Task<> part) {
   std::string error = co_await errorOf(std::move(part));
+  const std::string place = "node " + peers_.nameOf(node);
+  if (!error.empty() && meetings_[id].reached.size() > 1 && !error.contains(place))
+    error = place + ": " + error;
   if (meetings_[id].error.empty()) meetings_[id].error = std::move(error);
   changed_.fire();
 }

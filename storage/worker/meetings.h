@@ -57,7 +57,7 @@ class Meetings {
     std::map<uint64_t, int64_t> completedAt;
     std::string error;
   };
-  base::Task<> attend(std::string id, base::Task<> part);
+  base::Task<> attend(std::string id, std::string node, base::Task<> part);
   base::Task<std::string> serve(Part part, std::string invitation);
   base::Task<std::string> meetHere(std::string request);
 

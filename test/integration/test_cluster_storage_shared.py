@@ -486,3 +486,27 @@ def test_a_post_hook_that_ends_with_its_container_runs_again(site, tmp_path, end
         eventually(lambda: "cannot finish an interrupted snapshot" in app.home.log(), "drover gives up")
         eventually(lambda: not any(app.home.directory.glob("state/storage/hooks-*")), "post is no longer owed")
         assert len(posts.read_text()) == endings
+
+
+def group_on_two_homes(site, folder, hooks):
+    """Returns a shared volume whose home runs the hooks, and a local one whose replica is on that home."""
+    policy = {"snapshot.schedule": "off", "snapshot.group": "both"}
+    while True:
+        app = shared_volume(site, folder, STOPS | policy | {"snapshot.consistency": "none"})
+        local, name = Volume(site, site.name("local")), site.name("writer")
+        nodes = {"node": site.others(app.home)[0].name, "replica.constraint": f"node.name == {app.home.name}"}
+        site.docker("run", "-d", "--init", "--name", name, *labels(nodes | hooks | policy),
+                    "-v", f"{app.name}:/data", "-v", f"{local.name}:/local", "busybox", "sleep", "1d")  # fmt: skip
+        # The home of the volume with the lower ID runs the hooks, and IDs are random.
+        if local.awaits(bool, "the local volume is adopted")["ID"] > app.status()["ID"]:
+            break
+        site.docker("rm", "--force", name)
+        site.docker("volume", "rm", local.name, app.name)
+    app.awaits(lambda status: local.name in status["Group"], "the group")
+    local.awaits(lambda status: status["State"] == "ready" and status["Replicas"], "the local volume has a replica")
+    return app, local
+
+
+def test_the_error_of_a_groups_part_names_its_node(site, tmp_path):
+    app, local = group_on_two_homes(site, tmp_path, {"snapshot.pre": "false"})
+    assert f"node {app.home.name}: io.drover.snapshot.pre of container" in local.refuses("snapshot")
