@@ -3,7 +3,6 @@
 #include "base/wall_clock.h"
 #include "storage/jobs/home_check.h"
 #include "storage/jobs/hook_turns.h"
-#include "storage/jobs/unconfirmed_snapshots.h"
 #include "storage/model/loss.h"
 
 namespace storage {
@@ -46,7 +45,7 @@ Snapshot storedFor(const Site& site, const Volume& volume, Snapshot snapshot) {
 }
 
 Snapshots::Snapshots(Site& site, Writers& writers, Dumps& dumps)
-    : site_(site), writers_(writers), dumps_(dumps), hooks_(site) {
+    : site_(site), writers_(writers), dumps_(dumps), hooks_(site), unconfirmed_(site) {
   site.meetings.handle("take-snapshot", std::bind_front(&Snapshots::takePart, this, nullptr));
   // NOLINTNEXTLINE(clang-analyzer-cplusplus.NewDeleteLeaks): std::function frees its target
   site.context.metrics.counter("drover_volume_sent_bytes_total",
@@ -189,7 +188,7 @@ base::Task<> Snapshots::takePart(Progress progress, Party& party, std::string re
   } else {
     base::Task<> work = captureWithOtherParts(site_, part.snapshot.id, capture(part, party));
     work = hooks_.around(part.group, std::move(work));
-    work = captureOrDiscard(site_, part.snapshot.id, part.group, std::move(work));
+    work = unconfirmed_.captureOrDiscard(part.snapshot.id, part.group, std::move(work));
     co_await inHookTurn(site_, part.snapshot, part.group, part.progress, std::move(work));
   }
   // Syncs go on while restic reads the replicas, which apply them afterwards.

@@ -12,6 +12,7 @@
 #include "storage/jobs/repositories.h"
 #include "storage/jobs/snapshot_hooks.h"
 #include "storage/jobs/sync_round.h"
+#include "storage/jobs/unconfirmed_snapshots.h"
 
 namespace storage {
 
@@ -73,6 +74,7 @@ class Snapshots {
   Writers& writers_;
   Dumps& dumps_;
   SnapshotHooks hooks_;
+  UnconfirmedSnapshots unconfirmed_;
   std::map<std::vector<std::string>, Taken> lastTaken_;  // by the IDs of the volumes
   uint64_t sentBytes_ = 0;
 };

@@ -68,11 +68,6 @@ base::Task<> resumeRemoteMarked(Site& site, const std::set<std::string>& inUse) 
   co_await resumeAllMarked(site, markers);
 }
 
-base::Task<> discardLeftSnapshots(Site& site, catalog::Controller& controller) {
-  const bool mayBeMore = co_await discardUnconfirmedSnapshots(site);
-  if (mayBeMore) controller.wakeAfter(std::chrono::seconds(1));
-}
-
 base::Task<> stopWriters(Site& site, std::vector<User> writers) {
   for (auto each = writers.rbegin(); each != writers.rend(); ++each) {
     const catalog::NodeReply reply = co_await site.context.nodeClient.stop(each->node, each->id);
@@ -303,7 +298,6 @@ base::Task<> Writers::reconcile() {
   std::vector<base::Task<>> tasks;
   tasks.push_back(resumeAllMarked(site_, leftLocalStopMarkers(site_, markers_)));
   tasks.push_back(resumeRemoteMarked(site_, markers_));
-  tasks.push_back(discardLeftSnapshots(site_, controller_));
   co_await runAll(std::move(tasks));
 }
 

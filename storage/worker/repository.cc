@@ -235,9 +235,10 @@ base::Task<> Repository::adoptIncoming() {
                                       std::string("to=") + localRepository));
 }
 
-base::Task<std::string> Repository::list() {
+base::Task<std::string> Repository::listWith(Arguments options) {
   std::string json;
   Run run{.arguments = words("snapshots", "--json", "--no-lock"),
+          .options = std::move(options),
           .sink = collectInto(json),
           .mayBeMissing = true,
           .isProbe = target_.has_value()};

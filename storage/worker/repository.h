@@ -51,7 +51,10 @@ class Repository {
   // Makes incomingRepository the store's repository.
   base::Task<> adoptIncoming();
   // Returns the output of `restic snapshots --json`, which is empty without a repository.
-  base::Task<std::string> list();
+  base::Task<std::string> list() { return listWith({}); }
+  // The same after the jobs that use this node's repository have ended, such as one that is saving
+  // a snapshot.
+  base::Task<std::string> listWhenIdle() { return listWith(words("exclusive=1")); }
 
   // Saves the directory `volume` in `parent`. The backup has locked the replica when the first
   // step returns.
@@ -113,6 +116,7 @@ class Repository {
   base::Task<std::unique_ptr<Exec>> start(Run run);
   base::Task<uint64_t> exitStatusOf(Exec& exec);
   base::Task<> initLocal();
+  base::Task<std::string> listWith(Arguments options);
   // These return false after a failure that the run allows.
   bool judge(const Exec& exec, uint64_t status, const Run& run) const;
   base::Task<bool> execute(Run run);

@@ -510,3 +510,23 @@ def group_on_two_homes(site, folder, hooks):
 def test_the_error_of_a_groups_part_names_its_node(site, tmp_path):
     app, local = group_on_two_homes(site, tmp_path, {"snapshot.pre": "false"})
     assert f"node {app.home.name}: io.drover.snapshot.pre of container" in local.refuses("snapshot")
+
+
+def test_an_unconfirmed_snapshot_is_discarded_on_a_replica_that_returns(site, tmp_path):
+    app, local = group_on_two_homes(site, tmp_path, {"snapshot.pre": "true", "snapshot.post": "true"})
+    home, first = app.home, local.snapshot()
+    # The home of the shared volume reads this for several seconds, and confirms nothing meanwhile.
+    with open(tmp_path / "large", "wb") as file:
+        file.truncate(16 << 30)
+    saved = directory(home, local.worker) / "repository/snapshots"
+    job = local.do("snapshot", "--detach").strip()
+    eventually(lambda: len(list(saved.iterdir())) == 2, "the replica has saved the snapshot")
+    site.kill(home)
+    assert site.job(job)["Error"]
+    site.await_down(home)
+    assert len(list(saved.iterdir())) == 2
+    home.start()
+    eventually(lambda: len(list(saved.iterdir())) == 1, "it is discarded")
+    await_whole(site)
+    assert local.ids() == [first]
+    eventually(lambda: not any(local.home.directory.glob("state/storage/unconfirmed-*")), "the marker is removed")
