@@ -1,7 +1,8 @@
 #pragma once
 
 // The leader's watch over all volumes, so that a dead node cannot hide a problem of its own. It
-// also removes the objects of volumes that no node keeps anything of.
+// also takes over the cluster markers of nodes that are down, and removes the objects of volumes
+// that no node keeps anything of.
 
 #include <map>
 #include <set>
