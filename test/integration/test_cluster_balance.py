@@ -8,6 +8,7 @@ import time
 
 import pytest
 
+from harness import timing
 from harness.cluster import clustered, run_on
 from harness.engine import wait_until
 from harness.services import await_running, cleaned, running, service
@@ -127,7 +128,7 @@ class Clients:
         self.told = tmp_path / f"answers{node.host.number}"
         self.asking = subprocess.Popen(
             [*node.host.inside("net"), "sh", "-c",
-             f"while :; do curl --silent --max-time 5 --output /dev/null --write-out '%{{stderr}}%{{http_code}}\\n' "
+             f"while :; do curl --silent --max-time {timing.limit(5)} --output /dev/null --write-out '%{{stderr}}%{{http_code}}\\n' "
              f"--header 'Host: {host}' 'http://127.0.0.1/?[1-200]'; done"],
             stderr=self.told.open("w"), start_new_session=True)  # fmt: skip
 

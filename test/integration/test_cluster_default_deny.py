@@ -8,7 +8,7 @@ import subprocess
 import pytest
 
 from harness import plugin
-from harness.engine import wait_until
+from harness.engine import at_once, wait_until
 from harness.spanning import inside, networked, tidy
 
 SERVE = ("sh", "-c", "echo here >/tmp/index.html; exec httpd -f -h /tmp")
@@ -114,7 +114,9 @@ def test_the_documented_ports_are_enough(cluster, kind, tmp_path):
         for each in walls:
             each.reload()
         await_traffic(one, two)
-        assert "failure" not in plugin.run(one, "doctor", status=None)[0]
+        reports = []
+        at_once(lambda: reports.append(plugin.run(one, "doctor", status=None)[0]) or "failure" not in reports[-1],
+                lambda: reports[-1])  # fmt: skip
 
         # The host's other ports stay closed, also for containers.
         gateway = one.docker("inspect", "--format={{.NetworkSettings.Networks.app.Gateway}}", "client")

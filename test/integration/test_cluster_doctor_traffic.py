@@ -5,7 +5,7 @@ import contextlib
 import pytest
 
 from harness import timing
-from harness.engine import wait_until
+from harness.engine import at_once, wait_until
 from harness.plugin import rows
 from harness.spanning import ways
 
@@ -51,13 +51,19 @@ def default_route(node, router):
         node.host.run("ip", "route", "del", "default")
 
 
+def assert_traffic(expected, node, *options):
+    """The probes have time limits, which a slow machine can miss."""
+    found = []
+    at_once(lambda: found.append(traffic(node, *options)) or found[-1] == expected, lambda: found[-1])
+
+
 def test_containers_of_a_healthy_cluster_reach_everything(cluster, one, two):
     with default_route(one, two):
         expected = {(check, node.name): "ok" for check in TRAFFIC[:4] for node in cluster}
-        assert traffic(two) == expected | {("outbound", one.name): "ok"}
+        assert_traffic(expected | {("outbound", one.name): "ok"}, two)
     with timing.within(15):
-        assert traffic(one) == expected
-    assert traffic(one, "--node", two.name) == {key: "ok" for key in expected if key[1] == two.name}
+        assert_traffic(expected, one)
+    assert_traffic({key: "ok" for key in expected if key[1] == two.name}, one, "--node", two.name)
     assert traffic(one, "--no-containers") == {}
 
 

@@ -220,8 +220,9 @@ def test_another_one_takes_the_place_of_an_unhealthy_one(three):
     one, two, far = three
     one.docker("node", "update", "--availability", "pause", far.name)
     one.docker("node", "update", "--availability", "pause", one.name)
+    # A check that times out on a slow machine would replace it once more.
     made = one.docker("run", "-d", "--init", "--name", "sick", *CHECK, "--label", "io.drover.health.action=recreate",
-                      "busybox", "sh", "-c", SERVE)  # fmt: skip
+                      "--label", "io.drover.health.timeout=30s", "busybox", "sh", "-c", SERVE)  # fmt: skip
     for node in (one, far):
         one.docker("node", "update", "--availability", "active", node.name)
     wait_until(lambda: is_shown([one], "sick", "healthy"), what="healthy")

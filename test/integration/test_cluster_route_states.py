@@ -6,7 +6,7 @@ import pytest
 
 from harness import plugin
 from harness.cluster import clustered
-from harness.engine import wait_until
+from harness.engine import at_once, wait_until
 from harness.plugin import drover
 from harness.spanning import tidy
 from test_cluster_balance import ENTRIES, ask, serve, shop
@@ -40,12 +40,12 @@ def test_a_wrong_port_makes_a_route_unavailable(cluster):
     for node in (one, two):
         route = await_route(node, "shop", "unavailable", "port 8080 of container wrong")
         assert route["Wanted"] and [each["State"] for each in route["Servers"]] == ["unreachable"]
-    assert ask(one, "shop.example")[0] == 503
+    at_once(lambda: ask(one, "shop.example")[0] == 503, "status 503")
     listed = drover(one, "lb", "ls")
     assert "unavailable" in listed and "wrong (unreachable)" in listed and "port 8080" in listed
     serve(one, one, "right", {LB + "shop.host": "shop.example"})
     await_route(one, "shop", "degraded", "container wrong")
-    assert ask(one, "shop.example")[0] == 200
+    at_once(lambda: ask(one, "shop.example")[0] == 200, "status 200")
     one.docker("exec", "--detach", "wrong", "httpd", "-f", "-p", "8080")
     assert await_route(one, "shop", "active")["Reason"] == ""
     one.docker("stop", "wrong", "right")

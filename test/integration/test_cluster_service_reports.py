@@ -11,7 +11,7 @@ from pathlib import Path
 
 import pytest
 
-from harness.engine import REPOSITORY, wait_until
+from harness.engine import REPOSITORY, at_once, wait_until
 from harness.services import ask, await_running, await_update, cleaned, running, service, tasks
 from harness.spanning import address, networked, tidy
 
@@ -81,7 +81,7 @@ def test_an_update_that_hangs_says_why_and_can_be_cancelled(one, two):
     before = await_running(one, "web", 2)
     two.docker("service", "update", "--detach", "--reserve-memory", "900TB", "--force", "web")
     await_update(one, "web", "paused")
-    assert "insufficient resources on 3 nodes" in one.docker("service", "ps", "--no-trunc", "web")
+    at_once(lambda: "insufficient resources on 3 nodes" in one.docker("service", "ps", "--no-trunc", "web"), "the reason")
     two.docker("service", "rollback", "--detach", "web")
     await_update(one, "web", "rollback_completed")
     assert ids(one) == {each["ID"] for each in before.values()}

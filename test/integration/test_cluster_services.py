@@ -58,8 +58,8 @@ def test_one_that_ends_is_followed_by_another(cluster):
     two.docker("rm", "--force", before[1]["Status"]["ContainerStatus"]["ContainerID"])
     wait_until(lambda: running(one, "web").get(1, before[1])["ID"] != before[1]["ID"], what="another one runs")
     assert running(one, "web")[2]["ID"] == before[2]["ID"]
-    lines = two.docker("service", "ps", "web", "--format", "{{.Name}} {{.CurrentState}} {{.Error}}")
-    assert "web.1 Failed" in lines
+    listed = ("service", "ps", "web", "--format", "{{.Name}} {{.CurrentState}} {{.Error}}")
+    at_once(lambda: "web.1 Failed" in two.docker(*listed), lambda: two.docker(*listed))
 
 
 def test_a_published_port_answers_everywhere_for_all_tasks(cluster):

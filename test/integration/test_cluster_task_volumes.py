@@ -50,7 +50,7 @@ def warnings(node):
 def test_a_drain_leaves_the_task_with_its_data_and_says_so(three):
     with cleaned(three):
         home, (other, _) = database(three)
-        first = running(other, "db")[1]
+        first = await_running(other, "db", 1)[1]
         service(other, "free", "--placement-pref", "spread=node.labels.none", replicas=3)
         await_running(other, "free", 3)
         other.docker("node", "update", "--availability", "drain", home.name)
