@@ -30,6 +30,7 @@ namespace {
 constexpr const char* orderWithin = "180";  // seconds
 constexpr size_t maxWords = 500;            // bytes of what dehydrated says
 constexpr int maxNonceRetries = 20;
+constexpr int timedOutStatus = 124;  // of timeout(1)
 
 // A hook of dehydrated's: hands the challenge over in a file, and waits until that is removed.
 constexpr std::string_view handOver = R"(#!/bin/sh
@@ -141,6 +142,8 @@ std::string writeScript(const std::string& path, std::string_view text) {
 // Explains the exit status of curl.
 std::string connectionErrorOf(int status) {
   switch (status) {
+    case 3:
+      return "its URL is invalid";
     case 6:
       return "its name does not resolve";
     case 7:
@@ -156,29 +159,49 @@ std::string connectionErrorOf(int status) {
   }
 }
 
-// With ACME version 2, dehydrated uses GET only for the directory, which is its first request.
-std::optional<int> directoryErrorOf(std::string_view errors) {
-  constexpr std::string_view statusKey = "; curl returned with ";
-  const size_t key = errors.find(statusKey, errors.find("Problem connecting to server (get for "));
-  if (key == std::string_view::npos) return std::nullopt;
-  errors.remove_prefix(key + statusKey.size());
-  int status = 0;
-  std::from_chars(errors.data(), errors.data() + errors.size(), status);
-  return status;
+// Returns the number after the first `key` that follows `context`.
+std::optional<int> numberAfter(std::string_view text, std::string_view context,
+                               std::string_view key) {
+  const size_t found = text.find(key, text.find(context));
+  if (found == std::string_view::npos) return std::nullopt;
+  text.remove_prefix(found + key.size());
+  int number = 0;
+  std::from_chars(text.data(), text.data() + text.size(), number);
+  return number;
 }
 
-OrderOutcome failureOf(const AcmeServer& server, const base::CommandResult& result) {
-  if (const std::optional<int> status = directoryErrorOf(result.err))
+// Returns why dehydrated could not read the directory, or an empty string. That is its first
+// request, and with ACME version 2 its only GET.
+std::string directoryErrorOf(const base::CommandResult& result) {
+  if (result.out.contains("Processing ")) return {};
+  if (result.status == timedOutStatus) return "it did not respond";
+  if (const auto status =
+          numberAfter(result.err, "connecting to server (get for ", "curl returned with "))
+    return connectionErrorOf(*status);
+  if (const auto status = numberAfter(result.err, "while sending get-request to ", "(Status "))
+    return "it responded with status " + std::to_string(*status);
+  const bool isNotJson = result.err.contains("EXPECTED ") && !result.err.contains("ERROR");
+  if (isNotJson || result.err.contains("Problem retrieving ACME/CA-URLs"))
+    return "acme_server is not the URL of an ACME directory";
+  return {};
+}
+
+OrderOutcome failureOf(const base::CommandResult& result) {
+  // dehydrated prints the headers of the response that made it fail.
+  const auto retryAfter = base::retryAfter(result.err, std::time(nullptr));
+  if (const std::string why = directoryErrorOf(result); !why.empty())
     return {.pem = "",
-            .fault = "cannot reach the ACME server " + directoryUrl(server) + ": " +
-                     connectionErrorOf(*status),
+            .fault = "cannot reach the ACME server: " + why,
+            .retryAfter = retryAfter,
             .isUnreachable = true};
+  if (result.status == timedOutStatus)
+    return {"", std::string("the order did not finish within ") + orderWithin +
+                    " seconds: " + lastWords(result)};
   if ((result.out + result.err).find("requires an external account") != std::string::npos)
     return {"",
             "the ACME server requires external account binding; set acme_eab_kid and "
             "acme_eab_key_file"};
-  // dehydrated prints the headers of the response that made it fail.
-  return {"", lastWords(result), base::retryAfter(result.err, std::time(nullptr))};
+  return {"", lastWords(result), retryAfter};
 }
 
 }  // namespace
@@ -252,8 +275,8 @@ OrderOutcome orderCertificate(const AcmeServer& server, const std::string& accou
   base::writePrivateFile(
       config, "CA=" + bashWord(server.url) + "\nCONTACT_EMAIL=" + bashWord(server.email) +
                   "\nWELLKNOWN=" + bashWord(directory + "/asked") +
-                  "\nKEY_ALGO=prime256v1\nexport HANDS_OVER=" + server.challenge() +
-                  "\nOPENSSL=" + bashWord(openssl) + "\n" + binding.value());
+                  "\nCURL_OPTS='--connect-timeout 30'\nKEY_ALGO=prime256v1\nexport HANDS_OVER=" +
+                  server.challenge() + "\nOPENSSL=" + bashWord(openssl) + "\n" + binding.value());
   std::vector<std::string> order{"--cron",  "--force", "--domain",    host,
                                  "--alias", name,      "--challenge", server.challenge()};
   std::string hook = server.dnsHook;
@@ -267,7 +290,7 @@ OrderOutcome orderCertificate(const AcmeServer& server, const std::string& accou
     std::vector<std::string> words = begin;
     words.insert(words.end(), more.begin(), more.end());
     base::CommandResult done = runDehydrated(words);
-    if (done.status != 0) return failureOf(server, done);
+    if (done.status != 0) return failureOf(done);
   }
   std::string pem =
       fileContent(certificate + "/fullchain.pem") + fileContent(certificate + "/privkey.pem");
