@@ -28,26 +28,57 @@ base::Task<> discardOnNode(Site& site, Volume volume, std::string node, std::str
       {{"volume", volume.name}, {"snapshot", snapshotId}, {"node", site.peers.nameOf(node)}});
 }
 
-// The file stays until every node that may have saved the snapshot has discarded it.
-base::Task<> discardMarked(Site& site, std::string path) {
+struct Unconfirmed {
+  std::string path, snapshotId;
+  std::vector<std::string> volumeIds;
+};
+
+Unconfirmed readUnconfirmed(const std::string& path) {
+  Unconfirmed marker{path, "", {}};
   std::ifstream file(path);
-  std::string snapshotId;
-  file >> snapshotId;
+  file >> marker.snapshotId;
+  for (std::string id; file >> id;) marker.volumeIds.push_back(id);
+  return marker;
+}
+
+bool isSnapshotNodeDown(const Site& site, const std::vector<std::string>& volumeIds) {
+  const auto isDown = [&site](const std::string& node) {
+    return site.peers.find(node) && !site.peers.isUp(node);
+  };
+  return std::ranges::any_of(volumeIds, [&](const std::string& id) {
+    const Volume* volume = site.volumes.find(id);
+    return volume && std::ranges::any_of(volume->snapshotNodes(), isDown);
+  });
+}
+
+// Discards it on the nodes that are up.
+base::Task<> discardOnNodes(Site& site, const Unconfirmed& marker) {
   std::vector<base::Task<>> tasks;
-  bool isAnyDown = false;
-  for (std::string id; file >> id;) {
+  for (const std::string& id : marker.volumeIds) {
     const Volume* volume = site.volumes.find(id);
     if (!volume) continue;
-    std::set<std::string> nodes(std::from_range, volume->snapshotNodes());
-    nodes.insert(site.peers.self());
-    for (const std::string& each : nodes) {
-      const std::optional<cluster::Node> node = site.peers.find(each);
-      if (node && node->up) tasks.push_back(discardOnNode(site, *volume, each, snapshotId));
-      isAnyDown = isAnyDown || (node && !node->up);
+    for (const std::string& node : volume->snapshotNodes()) {
+      if (site.peers.isUp(node))
+        tasks.push_back(discardOnNode(site, *volume, node, marker.snapshotId));
     }
   }
-  co_await runAll(std::move(tasks));
-  if (!isAnyDown) std::filesystem::remove(path);
+  return runAll(std::move(tasks));
+}
+
+// The file stays until every node that may have saved the snapshot has discarded it. The caller has
+// the snapshot locks.
+base::Task<> discardMarked(Site& site, Unconfirmed marker) {
+  const bool isComplete = !isSnapshotNodeDown(site, marker.volumeIds);
+  co_await discardOnNodes(site, marker);
+  if (isComplete) std::filesystem::remove(marker.path);
+}
+
+// The locks keep the snapshot from being copied to a new replica meanwhile. They also delay other
+// snapshots, so only the last attempt takes them.
+base::Task<> discardLeft(Site& site, Unconfirmed marker) {
+  if (isSnapshotNodeDown(site, marker.volumeIds)) co_return co_await discardOnNodes(site, marker);
+  const base::KeyedLock::Guard lock = co_await site.locks.acquire(snapshotLock, marker.volumeIds);
+  co_await discardMarked(site, std::move(marker));
 }
 
 }  // namespace
@@ -76,7 +107,7 @@ base::Task<> UnconfirmedSnapshots::captureOrDiscard(std::string snapshotId,
 
   const std::string error = co_await errorOf(std::move(capture));
   if (error.starts_with(snapshotDiscarded)) {
-    co_await errorOf(discardMarked(site_, path));
+    co_await errorOf(discardMarked(site_, readUnconfirmed(path)));
   } else {
     std::filesystem::remove(path);
   }
@@ -86,8 +117,8 @@ base::Task<> UnconfirmedSnapshots::captureOrDiscard(std::string snapshotId,
 // Discards what a cancelled snapshot, an earlier process or a node that was down has left.
 base::Task<> UnconfirmedSnapshots::reconcile() {
   std::vector<base::Task<>> tasks;
-  for (std::string& path : leftMarkers(site_.directory, unconfirmedMarkers, markers_))
-    tasks.push_back(discardMarked(site_, std::move(path)));
+  for (const std::string& path : leftMarkers(site_.directory, unconfirmedMarkers, markers_))
+    tasks.push_back(discardLeft(site_, readUnconfirmed(path)));
   return runAll(std::move(tasks));
 }
 
