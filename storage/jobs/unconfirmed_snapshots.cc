@@ -1,9 +1,16 @@
 #include "storage/jobs/unconfirmed_snapshots.h"
 
+#include <fcntl.h>
+#include <unistd.h>
+
 #include <algorithm>
+#include <cerrno>
 #include <filesystem>
 #include <fstream>
+#include <system_error>
 
+#include "base/fd.h"
+#include "base/offload.h"
 #include "base/scope_guard.h"
 #include "storage/jobs/hook_turns.h"
 #include "storage/jobs/snapshot_lists.h"
@@ -81,6 +88,17 @@ base::Task<> discardLeft(Site& site, Unconfirmed marker) {
   co_await discardMarked(site, std::move(marker));
 }
 
+// A file that returned after a power loss would discard a good snapshot.
+base::Task<> removeDurably(Site& site, std::string path) {
+  std::filesystem::remove(path);
+  std::function<void()> sync = [directory = site.directory] {
+    const base::Fd opened(::open(directory.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
+    if (!opened || ::fsync(opened.get()) != 0)
+      throw std::system_error(errno, std::generic_category(), "cannot sync " + directory);
+  };
+  co_await base::runOffLoop(site.context.loop, std::move(sync));
+}
+
 }  // namespace
 
 UnconfirmedSnapshots::UnconfirmedSnapshots(Site& site)
@@ -109,7 +127,7 @@ base::Task<> UnconfirmedSnapshots::captureOrDiscard(std::string snapshotId,
   if (error.starts_with(snapshotDiscarded)) {
     co_await errorOf(discardMarked(site_, readUnconfirmed(path)));
   } else {
-    std::filesystem::remove(path);
+    co_await removeDurably(site_, path);
   }
   if (!error.empty()) throw std::runtime_error(error);
 }
