@@ -181,8 +181,9 @@ std::string directoryErrorOf(const base::CommandResult& result) {
   if (const auto status = numberAfter(result.err, "while sending get-request to ", "(Status "))
     return "it responded with status " + std::to_string(*status);
   const bool isNotJson = result.err.contains("EXPECTED ") && !result.err.contains("ERROR");
-  if (isNotJson || result.err.contains("Problem retrieving ACME/CA-URLs"))
-    return "acme_server is not the URL of an ACME directory";
+  const bool lacksUrls = result.err.contains("Problem retrieving ACME/CA-URLs") ||
+                         (result.out + result.err).contains("doesn't allow registrations");
+  if (isNotJson || lacksUrls) return "acme_server is not the URL of an ACME directory";
   return {};
 }
 
