@@ -150,6 +150,13 @@ def await_whole(site):
     eventually(lambda: all(set(each.states().values()) == {"ready"} for each in site.nodes), "all nodes see each other")
 
 
+def reconnect(site, node):
+    """Nodes can see each other through a third one while ARP between their hosts still fails."""
+    site.mend(node)
+    node.host.mend()
+    await_whole(site)
+
+
 def test_a_writer_whose_droverd_is_down_prevents_a_rollback_and_a_snapshot(site, tmp_path):
     app = shared_volume(site, tmp_path)
     (tmp_path / "file").write_text("old")
@@ -261,8 +268,7 @@ def test_the_leader_runs_the_post_hook_of_a_home_that_is_cut_off(site, tmp_path)
                "the hook has ended")  # fmt: skip
     site.cut(home)
     eventually(lambda: not (tmp_path / "locked").exists(), "the application is unlocked")
-    site.mend(home)
-    await_whole(site)
+    reconnect(site, home)
     (tmp_path / "go").touch()
     assert site.job(job)["Error"].startswith("the snapshot was discarded")
     assert app.ids() == []
@@ -279,8 +285,9 @@ def test_a_home_that_was_cut_off_leaves_no_writer_stopped(site, tmp_path, operat
         site.cut(home)
         site.await_down(home)
         app.awaits(lambda status: status["Home"] != home.name, "another node is the home", 120)
-        site.mend(home)
-        await_whole(site)
+        reconnect(site, home)
+        shown = ("volume", "inspect", "--format", "{{.Status.Home}}", app.name)
+        eventually(lambda: home.name not in {each.docker(*shown) for each in site.nodes}, "all nodes know the new home")
         home = app.home
         app.snapshot()
     later = writer(app, tmp_path, other, trap="trap exit TERM")
@@ -291,8 +298,7 @@ def test_a_home_that_was_cut_off_leaves_no_writer_stopped(site, tmp_path, operat
     assert started_at(other, later) == began and runs(site, later)
     site.cut(home)
     eventually(lambda: started_at(other, later) != began and runs(site, later), "the leader has taken over", 120)
-    site.mend(home)
-    await_whole(site)
+    reconnect(site, home)
     (tmp_path / "go").touch()
     assert "unreachable" in site.job(job)["Error"]
     eventually(lambda: runs(site, later) and runs(site, first), "both run", 120)

@@ -388,7 +388,9 @@ class Site:
     def job(self, id):
         """Waits for the end of a job, and returns the job."""
         def ended():
-            job = self.via.api.get(f"/drover/jobs/{id}").json()
+            response = self.via.api.get(f"/drover/jobs/{id}")
+            assert response.status == 200, (response.status, response.body)
+            job = response.json()
             return job if job["State"] != "running" else None
 
         return eventually(ended, f"job {id} ends")
