@@ -1,41 +1,32 @@
 #include "base/text_file.h"
 
-#include <rapidjson/encodings.h>
-#include <rapidjson/memorystream.h>
-#include <rapidjson/stringbuffer.h>
+#include <string>
 
-#include <optional>
+#include "base/api_error.h"
+#include "base/utf8.h"
 
 namespace base {
-namespace {
 
-template <class Encoding>
-std::optional<std::string> fromUtf16(std::string_view bytes) {
-  if (bytes.size() % 2 != 0) return std::nullopt;
-  rapidjson::MemoryStream in(bytes.data(), bytes.size());
-  rapidjson::StringBuffer out;
-  // Gives the decoder one code unit at a time.
-  struct Units {
-    using Ch = typename Encoding::Ch;
-    Ch Take() { return Encoding::Take(bytes); }
-    rapidjson::MemoryStream& bytes;
-  } units{in};
-  while (in.Tell() < bytes.size()) {
-    unsigned codePoint = 0;
-    if (!Encoding::Decode(units, &codePoint)) return std::nullopt;
-    rapidjson::UTF8<>::Encode(out, codePoint);
-  }
-  return std::string(out.GetString(), out.GetSize());
+std::string_view withoutByteOrderMark(std::string_view text) {
+  return text.starts_with("\xEF\xBB\xBF") ? text.substr(3) : text;
 }
 
-}  // namespace
-
-std::string decodeTextFile(std::string_view bytes) {
-  std::optional<std::string> text;
-  if (bytes.starts_with("\xEF\xBB\xBF")) text = bytes.substr(3);
-  if (bytes.starts_with("\xFF\xFE")) text = fromUtf16<rapidjson::UTF16LE<>>(bytes.substr(2));
-  if (bytes.starts_with("\xFE\xFF")) text = fromUtf16<rapidjson::UTF16BE<>>(bytes.substr(2));
-  return text ? std::move(*text) : std::string(bytes);
+std::string_view utf8Text(std::string_view bytes, std::string_view name) {
+  using namespace std::string_view_literals;
+  const auto refuse = [&](const std::string& cause) {
+    throw ApiError(400, std::string(name) + " " + cause + "; save it as UTF-8");
+  };
+  if (bytes.starts_with("\xFF\xFE\0\0"sv) || bytes.starts_with("\0\0\xFE\xFF"sv))
+    refuse("is in UTF-32");
+  if (bytes.starts_with("\xFF\xFE") || bytes.starts_with("\xFE\xFF")) refuse("is in UTF-16");
+  size_t number = 1;
+  for (size_t at = 0; at < bytes.size(); number++) {
+    const std::string_view line = bytes.substr(at, bytes.find('\n', at) - at);
+    if (line.contains('\0') || !isText(line.substr(0, line.find('#'))))
+      refuse("is not UTF-8 text in line " + std::to_string(number));
+    at += line.size() + 1;
+  }
+  return withoutByteOrderMark(bytes);
 }
 
 }  // namespace base

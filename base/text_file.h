@@ -1,15 +1,17 @@
 #pragma once
 
-// The encodings in which people save text files. Pure.
+// Text that people have saved in files. drover reads only UTF-8. Pure.
 
-#include <string>
 #include <string_view>
 
 namespace base {
 
-// Returns the content of a file in UTF-8 and without a byte order mark. Editors on Windows write
-// that mark, and Windows PowerShell redirects output as UTF-16 with one. Other bytes, and invalid
-// UTF-16, are returned as they are.
-std::string decodeTextFile(std::string_view bytes);
+// Editors on Windows start a file with this mark.
+std::string_view withoutByteOrderMark(std::string_view text);
+
+// Returns `bytes` without a byte order mark. Throws ApiError with status 400 if they are in another
+// encoding; the message starts with `name` and quotes nothing. Comments, which start with "#" in
+// every format that drover reads, may have any bytes except NUL, as they may for Compose.
+std::string_view utf8Text(std::string_view bytes, std::string_view name);
 
 }  // namespace base

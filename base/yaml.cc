@@ -12,6 +12,7 @@
 #include <unordered_map>
 #include <utility>
 
+#include "base/api_error.h"
 #include "base/text_file.h"
 
 namespace base {
@@ -249,7 +250,11 @@ class Reader {
 }  // namespace
 
 YamlFile parseYaml(std::string_view text, std::string_view file) {
-  return Reader(decodeTextFile(text), file).read();
+  try {
+    return Reader(utf8Text(text, file), file).read();
+  } catch (const ApiError& error) {
+    return {{}, {error.what()}};
+  }
 }
 
 YamlFile loadYaml(const std::string& file) {

@@ -9,8 +9,6 @@
 #include <set>
 #include <utility>
 
-#include "base/text_file.h"
-
 namespace base {
 namespace {
 
@@ -19,7 +17,6 @@ class TreeEvents {
  public:
   explicit TreeEvents(std::string_view text) {
     if (!yaml_parser_initialize(&parser_)) throw std::bad_alloc();
-    yaml_parser_set_encoding(&parser_, YAML_UTF8_ENCODING);
     yaml_parser_set_input_string(&parser_, reinterpret_cast<const unsigned char*>(text.data()),
                                  text.size());
   }
@@ -193,9 +190,8 @@ std::optional<YamlNode> parseYamlTree(std::string_view text) {
 
 Result<std::vector<YamlNode>> parseYamlDocuments(std::string_view text) {
   constexpr int maxDepth = 64;
-  const std::string decoded = decodeTextFile(text);
   try {
-    TreeReader reader(decoded, maxDepth, true);
+    TreeReader reader(text, maxDepth, true);
     std::vector<YamlNode> documents;
     while (std::optional<YamlNode> each = reader.nextDocument())
       documents.push_back(std::move(*each));

@@ -4,6 +4,8 @@
 #include <cctype>
 #include <utility>
 
+#include "base/text_file.h"
+
 namespace docker {
 namespace {
 
@@ -94,7 +96,7 @@ struct EnvStatement {
 class EnvScanner {
  public:
   explicit EnvScanner(std::string_view text)
-      : text_(text), at_(text.starts_with("\xEF\xBB\xBF") ? 3 : 0) {}
+      : text_(text), at_(text.size() - base::withoutByteOrderMark(text).size()) {}
 
   // Returns nothing at the end of the file, and at an invalid statement.
   std::optional<EnvStatement> next() {

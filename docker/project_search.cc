@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "base/api_error.h"
+#include "base/text_file.h"
 
 namespace docker {
 namespace {
@@ -31,12 +32,9 @@ bool isTrueForCompose(std::string_view text) {
          text == "TRUE";
 }
 
-// Compose rejects such a file with a message that quotes its first line and does not name the
-// cause.
-void refuseUtf16(const std::string& path, std::string_view text) {
-  if (text.starts_with("\xFF\xFE") || text.starts_with("\xFE\xFF"))
-    throw base::ApiError(400, "Compose cannot read " + path.substr(path.rfind('/') + 1) +
-                                  ", because it is in UTF-16; save it as UTF-8");
+// Compose's own message about another encoding does not name the cause.
+std::string_view envFileText(const Files& read, const std::string& path) {
+  return base::utf8Text(read.at(path), path.substr(path.rfind('/') + 1));
 }
 
 VariableLookup recordingLookup(std::set<std::string>& names) {
@@ -63,10 +61,8 @@ std::vector<std::string> ProjectSearch::next(const Files& read) {
     for (const Document& each : std::exchange(unscanned_, {})) scan(each, read);
   }
   if (!unread_.empty() || std::exchange(hasAddedBinds_, true)) return std::exchange(unread_, {});
-  for (const auto& [path, isRaw] : std::exchange(unscannedEnvFiles_, {})) {
-    refuseUtf16(path, read.at(path));
-    noteEnvFile(read.at(path), isRaw);
-  }
+  for (const auto& [path, isRaw] : std::exchange(unscannedEnvFiles_, {}))
+    noteEnvFile(envFileText(read, path), isRaw);
   variables_.erase("");
   // Bind mounts come last, because they are optional and must not use up the limits.
   for (const std::string& each : binds_) {
@@ -159,8 +155,7 @@ void ProjectSearch::loadScope(size_t scope, const Files& read) {
   };
   Variables defined;
   for (const std::string& path : std::exchange(scopes_[scope].unreadFiles, {})) {
-    refuseUtf16(path, read.at(path));
-    const base::Status status = readEnvFile(read.at(path), overriding, defined);
+    const base::Status status = readEnvFile(envFileText(read, path), overriding, defined);
     if (!status.ok()) envFileFault_ = path.substr(path.rfind('/') + 1) + ": " + status.why();
     charge(read.at(path).size());
     for (const auto& each : defined) charge(each.first.size() + each.second.size());
@@ -205,7 +200,7 @@ void ProjectSearch::noteVariables(const base::YamlNode& node) {
 }
 
 // The format raw has no substitution, but a line with only a name takes that variable.
-void ProjectSearch::noteEnvFile(const std::string& text, bool isRaw) {
+void ProjectSearch::noteEnvFile(std::string_view text, bool isRaw) {
   if (!isRaw) {
     Variables ignored;
     static_cast<void>(readEnvFile(text, recordingLookup(variables_), ignored));

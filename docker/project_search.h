@@ -90,7 +90,7 @@ class ProjectSearch {
   std::string expand(const Document& document, const base::YamlNode& node) const;
   std::optional<std::string> pathIn(const Document& document, const base::YamlNode& node) const;
   void noteVariables(const base::YamlNode& node);
-  void noteEnvFile(const std::string& text, bool isRaw);
+  void noteEnvFile(std::string_view text, bool isRaw);
 
   void scan(const Document& document, const Files& read);
   void scanInclude(const Document& document, const base::YamlNode& include);

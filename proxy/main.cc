@@ -62,7 +62,7 @@ void raiseDescriptorLimit() {
 std::string readToken(const std::string& path) {
   std::string start(4096, '\0'), token;
   start.resize(std::ifstream(path).read(start.data(), std::ssize(start)).gcount());
-  std::istringstream(base::decodeTextFile(start)) >> token;
+  std::istringstream(std::string(base::utf8Text(start, path))) >> token;
   if (token.empty()) throw std::runtime_error("there is no join token in " + path);
   return token;
 }

@@ -7,6 +7,7 @@
 #include "base/duration.h"
 #include "base/spelling.h"
 #include "base/text.h"
+#include "base/text_file.h"
 #include "base/utf8.h"
 #include "base/yaml.h"
 
@@ -159,7 +160,7 @@ void completeLdap(ProviderSettings& settings) {
 }  // namespace
 
 ProviderSettings readProviderFile(std::string_view text) {
-  if (text.starts_with("\xEF\xBB\xBF")) text.remove_prefix(3);
+  text = base::utf8Text(text, "the provider file");
   if (const rapidjson::Document json = base::parseJson(text); json.IsObject())
     return readProviderSettings(json);
   const base::YamlFile file = base::parseYaml(text, "provider file");

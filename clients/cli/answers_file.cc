@@ -4,15 +4,12 @@
 #include <charconv>
 #include <stdexcept>
 
-#include "base/text_file.h"
-
 namespace cli {
 namespace {
 
 class AnswersParser {
  public:
-  explicit AnswersParser(std::string_view file) {
-    const std::string text = base::decodeTextFile(file);
+  explicit AnswersParser(std::string_view text) {
     for (size_t i = 0; i < text.size(); i++) {
       if (text.compare(i, 2, "\r\n") != 0) text_ += text[i] == '\r' ? '\n' : text[i];
     }

@@ -11,7 +11,7 @@ namespace cli {
 
 using Answers = std::map<std::string, std::string>;
 
-// Accepts comments, "export", spaces around "=", any line end and a byte order mark. A value in
+// Accepts comments, "export", spaces around "=", and any line end. A value in
 // quotes may span lines, and double quotes allow \n, \r, \t, \xHH, \" and \\. Throws
 // std::runtime_error with the number of the line, but not its text.
 Answers parseAnswersFile(std::string_view text);

@@ -16,7 +16,7 @@ namespace {
 Answers answersInOptions(const Context& context) {
   Answers answers;
   if (context.has("answers"))
-    answers = parseAnswersFile(readInput(context.value("answers"), size_t{1024} * 1024));
+    answers = parseAnswersFile(readTextInput(context.value("answers"), size_t{1024} * 1024));
   for (const std::string& each : context.values("set")) {
     auto [key, value] = splitPair(each);
     answers[key] = std::move(value);

@@ -119,7 +119,7 @@ std::string readInput(const std::string& path, size_t limit) {
 }
 
 std::string readTextInput(const std::string& path, size_t limit) {
-  return base::decodeTextFile(readInput(path, limit));
+  return std::string(base::utf8Text(readInput(path, limit), path == "-" ? "the input" : path));
 }
 
 }  // namespace cli

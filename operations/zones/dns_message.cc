@@ -10,6 +10,7 @@
 #include "base/api_error.h"
 #include "base/base64.h"
 #include "base/text.h"
+#include "base/text_file.h"
 #include "labels/text.h"
 
 namespace zones {
@@ -123,8 +124,7 @@ std::pair<std::string, std::string> signedMessage(ldns_pkt* packet,
 }
 
 std::vector<std::string> keyWords(std::string_view text) {
-  constexpr std::string_view byteOrderMark = "\xEF\xBB\xBF";
-  if (text.starts_with(byteOrderMark)) text.remove_prefix(byteOrderMark.size());
+  text = base::utf8Text(text, "the TSIG key");
   std::vector<std::string> words;
   for (const labels::Part& line : labels::parts(text, '\n')) {
     if (line.text.starts_with('#') || line.text.starts_with("// ")) continue;

@@ -8,6 +8,7 @@
 #include "base/api_error.h"
 #include "base/size.h"
 #include "base/text.h"
+#include "base/text_file.h"
 #include "labels/text.h"
 #include "storage/model/snapshot.h"
 
@@ -29,9 +30,8 @@ constexpr std::array backendOptions{"s3.storage-class", "s3.region",        "s3.
 
 // Without a byte order mark and carriage returns.
 std::string normalizedText(std::string_view text) {
-  std::string plain(text.substr(text.starts_with("\xEF\xBB\xBF") ? 3 : 0));
+  std::string plain(base::utf8Text(text, "the input"));
   std::erase(plain, '\r');
-  if (plain.contains('\0')) refuseTarget("the input is not UTF-8 text");
   return plain;
 }
 

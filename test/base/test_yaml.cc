@@ -103,8 +103,8 @@ Test(yaml, what_is_not_yaml_is_named_with_its_line) {
       {"a: 1\n\tb: 2\n", "f:2: not valid YAML: "},
       {"a: \"open\n", "f:2: not valid YAML: "},
       {"a: 1\nb: 2: 3\n", "f:2: not valid YAML: "},
-      {"a: 1\nb: \xff\n", "f:2: not valid YAML: "},
-      {std::string_view("a: 1\nb: \0\n", 10), "f:2: not valid YAML: "},
+      {"a: 1\nb: \xff\n", "f is not UTF-8 text in line 2"},
+      {std::string_view("a: 1\nb: \0\n", 10), "f is not UTF-8 text in line 2"},
       {"a: 1\n*\n", "f:2: not valid YAML: "},
       {"%YAML 9.9\n---\na: 1\n", "f:1: not valid YAML: "},
   };

@@ -150,7 +150,7 @@ Test(project_search, an_env_file_in_utf16_is_refused_with_its_name) {
   for (const std::string name : {".env", "a.env"}) {
     const docker::Files all{{"app/compose.yaml", "services: {a: {env_file: a.env}}"},
                             {"app/" + name, "\xFF\xFE"}};
-    cr_expect(searchFailure(all, {}).starts_with("Compose cannot read " + name));
+    cr_expect(searchFailure(all, {}).starts_with(name + " is in UTF-16"));
   }
 }
 

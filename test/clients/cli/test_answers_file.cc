@@ -9,17 +9,16 @@
 Test(answers_file, reads_lines_as_people_type_them) {
   const cli::Answers expected{{"A", "1"},      {"B", "two words"}, {"C", "a#b=$c"}, {"D", ""},
                               {"E", "x\n\"y"}, {"F", "1\\n\n2"},   {"G", "C:\\d"}};
-  cr_expect(cli::parseAnswersFile("\xEF\xBB\xBF# comment\r\nA=1\r\n\r\n export B = two words # c\n"
+  cr_expect(cli::parseAnswersFile("# comment\r\nA=1\r\n\r\n export B = two words # c\n"
                                   "C=a#b=$c\nD= # c\nE=\"x\\n\\\"y\" # c\nF='1\\n\r\n2'\n"
                                   "G=\"C:\\d\"") == expected);
   for (const char* each : {"A", "=1", "A B=1", "A='1", "A=\"1\\", "A='1' 2", "export"})
     cr_expect_throw(cli::parseAnswersFile(each), std::runtime_error, "%s", each);
 }
 
-Test(answers_file, reads_other_line_ends_and_encodings) {
+Test(answers_file, reads_other_line_ends) {
   const cli::Answers expected{{"A", "1"}};
   cr_expect(cli::parseAnswersFile("# comment\rA=1\r") == expected);
-  cr_expect(cli::parseAnswersFile({"\xFF\xFE\x41\0=\0\x31\0", 8}) == expected);
 }
 
 Test(answers_file, goes_round) {

@@ -135,10 +135,12 @@ Test(storage_commands, only_the_recovery_key_goes_to_stdout) {
 }
 
 Test(storage_commands, a_key_file_may_come_from_any_editor) {
-  const std::string utf16("\xff\xfek\0y\0\r\0\n\0", 10);
-  for (const std::string& file : cli::Words{"ky\r\n", "\xef\xbb\xbfky\r\n", utf16}) {
+  for (const std::string& file : cli::Words{"ky\r\n", "\xef\xbb\xbfky\r\n"}) {
     const ScriptedCommand command({"backup", "restore-cluster", "/b", "--key-file", "-"},
                                   {jobReply("done")}, file);
     cr_expect(test::holds(command.requests.at(0), R"("Key":"ky\r\n")"));
   }
+  const ScriptedCommand utf16({"backup", "restore-cluster", "/b", "--key-file", "-"}, {},
+                              {"\xff\xfek\0y\0", 6});
+  cr_expect_eq(utf16.error, "the input is in UTF-16; save it as UTF-8");
 }

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/digest.h"
+#include "base/text_file.h"
 #include "labels/text.h"
 #include "workloads/apps/model/request.h"
 
@@ -37,7 +38,7 @@ void addLines(const std::string& path, std::string_view text, LineUses& lines) {
     return base::sha256(above.append(line)).substr(0, lineHashDigits);
   };
   // A browser drops the byte order mark of an uploaded file.
-  if (text.starts_with("\xEF\xBB\xBF")) text.remove_prefix(3);
+  text = base::withoutByteOrderMark(text);
   std::vector<Parent> parents{{0, ""}};
   size_t number = 0;
   for (const labels::Part& line : labels::parts(text, '\n')) {

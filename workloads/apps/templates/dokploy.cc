@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "base/json.h"
+#include "base/text_file.h"
 #include "base/yaml_tree.h"
 #include "labels/text.h"
 #include "workloads/apps/templates/dokploy_blueprint.h"
@@ -26,8 +27,7 @@ constexpr std::string_view sharedNetwork = "dokploy-network";
 
 rapidjson::Document readMeta(const docker::Files& files) {
   const auto file = files.find(metaFile);
-  return base::parseJson(file == files.end() ? "{}"
-                                             : importing::withoutByteOrderMark(file->second));
+  return base::parseJson(file == files.end() ? "{}" : base::withoutByteOrderMark(file->second));
 }
 
 Expansion expandFiles(const docker::Files& files, const Answers& answers) {

@@ -5,6 +5,7 @@
 
 #include "base/api_error.h"
 #include "base/text.h"
+#include "base/text_file.h"
 
 namespace templates::importing {
 
@@ -12,15 +13,11 @@ void refuse(const std::string& reason) {
   throw base::ApiError(400, reason);
 }
 
-std::string_view withoutByteOrderMark(std::string_view text) {
-  return text.starts_with("\xEF\xBB\xBF") ? text.substr(3) : text;
-}
-
 std::string_view requiredFile(const docker::Files& files, const std::string& path) {
   const auto file = files.find(path);
   if (file == files.end()) refuse(path + " is missing");
   if (file->second.size() > docker::maxProjectBytes) refuse(path + " is larger than 512 KiB");
-  return withoutByteOrderMark(file->second);
+  return base::withoutByteOrderMark(file->second);
 }
 
 std::string variableName(std::string_view text) {

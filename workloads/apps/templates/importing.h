@@ -13,7 +13,6 @@ namespace templates::importing {
 // Throws base::ApiError with status 400.
 [[noreturn]] void refuse(const std::string& reason);
 
-std::string_view withoutByteOrderMark(std::string_view text);
 // Returns the file without a byte order mark. Throws if it is missing or too large for a stack.
 std::string_view requiredFile(const docker::Files& files, const std::string& path);
 

@@ -7,6 +7,7 @@
 
 #include "base/api_error.h"
 #include "base/json.h"
+#include "base/text_file.h"
 #include "docker/project_search.h"
 #include "labels/text.h"
 #include "workloads/apps/templates/format.h"
@@ -111,7 +112,7 @@ std::string uniqueName(const rapidjson::Value& entry, std::map<std::string, size
 std::vector<templates::Template> templates::readPortainerCatalog(const docker::Files& catalog) {
   const auto file = catalog.find("templates.json");
   if (file == catalog.end()) return {};
-  const rapidjson::Document top = base::parseJson(importing::withoutByteOrderMark(file->second));
+  const rapidjson::Document top = base::parseJson(base::withoutByteOrderMark(file->second));
   const std::string_view version = base::text(top, "version");
   if (version != "2" && version != "3")
     return {{.name = "templates.json",

@@ -276,8 +276,9 @@ base::Task<std::unique_ptr<GitSession>> Git::open(GitRemote remote) const {
   if (!remote.secret.empty() && !secret)
     throw base::ApiError(400, "the secret for " + remote.url +
                                   " does not exist; create it with \"docker secret create\"");
-  co_return std::make_unique<GitSession>(
-      loop_, remote, secret ? base::decodeTextFile(services::dataOf(*secret)) : "", address);
+  const std::string credentials(
+      secret ? base::utf8Text(services::dataOf(*secret), "the secret for " + remote.url) : "");
+  co_return std::make_unique<GitSession>(loop_, remote, credentials, address);
 }
 
 base::Task<Git::Head> Git::resolve(GitRemote remote) {
