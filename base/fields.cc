@@ -169,24 +169,17 @@ unsigned escapedCodeUnit(std::string_view json) {
 // Each byte that is not UTF-8, and each lone surrogate, becomes U+FFFD, as in an engine. Otherwise
 // a stored string would make later responses invalid JSON.
 std::string withValidText(std::string_view json) {
-  constexpr std::string_view replacement = "\xEF\xBF\xBD";
   std::string valid;
   valid.reserve(json.size());
   while (!json.empty()) {
     const unsigned half = escapedCodeUnit(json) & 0xFC00;
     const bool isPair = half == 0xD800 && (escapedCodeUnit(json.substr(6)) & 0xFC00) == 0xDC00;
     const bool isLone = !isPair && (half == 0xD800 || half == 0xDC00);
-    size_t size = isPair ? 12 : isLone ? 6 : json.starts_with("\\\\") ? 2 : 1;
-    bool isValid = !isLone;
-    if (const auto first = static_cast<unsigned char>(json[0]); first >= 0x80) {
-      const size_t sequence = first >= 0xF0 ? 4 : first >= 0xE0 ? 3 : 2;
-      isValid = isText(json.substr(0, sequence));
-      if (isValid) size = sequence;
-    }
-    valid.append(isValid ? json.substr(0, size) : replacement);
+    const size_t size = isPair ? 12 : isLone ? 6 : json.starts_with("\\\\") ? 2 : 1;
+    valid.append(isLone ? replacementCharacter : json.substr(0, size));
     json.remove_prefix(size);
   }
-  return valid;
+  return repairedUtf8(valid);
 }
 
 // Its depth is that of the type, whatever the JSON holds.

@@ -11,6 +11,8 @@
 #include <utility>
 #include <vector>
 
+#include "base/utf8.h"
+
 namespace base {
 namespace {
 
@@ -40,23 +42,6 @@ void appendUtf8(std::string& out, char32_t c) {
   byte(0x80 | (c & 0x3f));
 }
 
-// The bytes of the character that begins here; 0 if there is none in UTF-8.
-size_t utf8Size(std::string_view text) {
-  auto at = [&](size_t i) { return static_cast<unsigned char>(text[i]); };
-  unsigned char first = at(0);
-  if (first < 0x80) return 1;
-  size_t size = first < 0xc2 ? 0 : first < 0xe0 ? 2 : first < 0xf0 ? 3 : first < 0xf5 ? 4 : 0;
-  if (size == 0 || text.size() < size) return 0;
-  for (size_t i = 1; i < size; i++) {
-    if ((at(i) & 0xc0) != 0x80) return 0;
-  }
-  // Written too long, a surrogate, or beyond the last character.
-  unsigned char second = at(1);
-  bool isWrong = (first == 0xe0 && second < 0xa0) || (first == 0xed && second > 0x9f) ||
-                 (first == 0xf0 && second < 0x90) || (first == 0xf4 && second > 0x8f);
-  return isWrong ? 0 : size;
-}
-
 // The number of "\uXXXX", or nothing.
 std::optional<char32_t> escapedUnit(std::string_view text) {
   if (!text.starts_with("\\u") || text.size() < 6) return std::nullopt;
@@ -71,7 +56,7 @@ std::string decoded(std::string_view written) {
   std::string text;
   text.reserve(written.size());
   while (!written.empty()) {
-    size_t used = utf8Size(written);
+    size_t used = characterSize(written);
     if (std::optional<char32_t> unit = escapedUnit(written)) {
       used = 6;
       std::optional<char32_t> low = escapedUnit(written.substr(used));

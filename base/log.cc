@@ -16,6 +16,8 @@
 #include <ctime>
 #include <utility>
 
+#include "base/utf8.h"
+
 namespace base {
 
 namespace {
@@ -30,21 +32,12 @@ struct Character {
   std::optional<char32_t> point;
 };
 
-// Decodes one character as RFC 3629 has it: no overlong forms, surrogates or points past U+10FFFF.
 Character firstCharacter(std::string_view bytes) {
   auto at = [&](std::size_t i) { return static_cast<unsigned char>(bytes[i]); };
-  unsigned char lead = at(0);
-  if (lead < 0x80) return {1, lead};
-  std::size_t size = lead >= 0xf0 ? 4 : lead >= 0xe0 ? 3 : 2;
-  if (lead < 0xc2 || lead > 0xf4 || bytes.size() < size) return {};
-  char32_t point = lead & (0xff >> (size + 1));
-  for (std::size_t i = 1; i < size; ++i) {
-    if ((at(i) & 0xc0) != 0x80) return {};
-    point = point << 6 | (at(i) & 0x3f);
-  }
-  constexpr char32_t least[] = {0, 0, 0x80, 0x800, 0x10000};
-  bool surrogate = point >= 0xd800 && point <= 0xdfff;
-  if (point < least[size] || surrogate || point > 0x10ffff) return {};
+  const std::size_t size = characterSize(bytes);
+  if (size == 0) return {};
+  char32_t point = size == 1 ? at(0) : at(0) & (0xff >> (size + 1));
+  for (std::size_t i = 1; i < size; ++i) point = point << 6 | (at(i) & 0x3f);
   return {size, point};
 }
 
@@ -297,18 +290,8 @@ class Log::JsonLine {
   // that are not become U+FFFD.
   void string(std::string_view text) {
     auto ascii = [](unsigned char c) { return c < 0x80; };
-    if (!std::all_of(text.begin(), text.end(), ascii)) text = repaired(text);
+    if (!std::all_of(text.begin(), text.end(), ascii)) text = repaired_ = repairedUtf8(text);
     writer_.String(text.data(), static_cast<rapidjson::SizeType>(text.size()));
-  }
-
-  std::string_view repaired(std::string_view text) {
-    repaired_.clear();
-    while (!text.empty()) {
-      Character next = firstCharacter(text);
-      repaired_ += next.point ? text.substr(0, next.size) : "\xef\xbf\xbd";
-      text.remove_prefix(next.size);
-    }
-    return repaired_;
   }
 
   std::string repaired_;

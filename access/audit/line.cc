@@ -21,17 +21,14 @@ size_t encodedSize(char byte) {
 
 // Returns the size that the result has in JSON, or a little more.
 size_t bound(std::string& text, size_t limit) {
-  constexpr std::string_view replacement = "\xef\xbf\xbd", ellipsis = "\xe2\x80\xa6";
-  std::string valid;
-  for (std::string_view rest = std::string_view(text).substr(0, limit + 4); !rest.empty();) {
-    const std::string_view prefix = base::textPrefix(rest);
-    valid += prefix.empty() ? replacement : prefix;
-    rest.remove_prefix(std::max<size_t>(prefix.size(), 1));
-  }
+  constexpr std::string_view ellipsis = "\xe2\x80\xa6";
+  std::string valid = text.substr(0, limit + 4);
+  std::ranges::replace(valid, '\0', '\xff');  // so that NUL is replaced too
+  valid = base::repairedUtf8(valid);
   size_t size = 0, end = 0;
   while (end < valid.size() && size + encodedSize(valid[end]) <= limit)
     size += encodedSize(valid[end++]);
-  text = base::textPrefix(std::string_view(valid).substr(0, end));
+  text = base::truncatedUtf8(valid, end);
   if (end < valid.size()) text += ellipsis;
   return size + ellipsis.size();
 }

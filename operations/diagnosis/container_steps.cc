@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "base/utf8.h"
+
 namespace diagnosis {
 namespace {
 
@@ -11,9 +13,7 @@ constexpr size_t maxShownLine = 500;  // bytes
 std::string shownLine(std::string_view text) {
   while (text.ends_with('\n') || text.ends_with('\r')) text.remove_suffix(1);
   if (text.size() <= maxShownLine) return std::string(text);
-  size_t end = maxShownLine;
-  while (end > 0 && (static_cast<uint8_t>(text[end]) & 0xc0) == 0x80) end--;
-  return std::string(text.substr(0, end)) + "...";
+  return std::string(base::truncatedUtf8(text, maxShownLine)) + "...";
 }
 
 Finding healthStep(const rapidjson::Value& health, const std::string& name) {

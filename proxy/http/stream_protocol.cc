@@ -1,11 +1,10 @@
 #include "proxy/http/stream_protocol.h"
 
-#include <rapidjson/memorystream.h>
-
 #include <algorithm>
 #include <utility>
 
 #include "base/json.h"
+#include "base/utf8.h"
 #include "docker/heads.h"
 #include "docker/query.h"
 
@@ -13,21 +12,6 @@ namespace proxy {
 namespace {
 
 constexpr size_t maxAckBytes = 64;
-
-// A browser drops the connection at a text message that is not UTF-8, and an error message can
-// quote any bytes of the request.
-std::string asValidUtf8(std::string text) {
-  for (size_t at = 0; at < text.size();) {
-    rapidjson::MemoryStream rest(text.data() + at, text.size() - at);
-    unsigned codePoint = 0;
-    if (rapidjson::UTF8<>::Decode(rest, &codePoint)) {
-      at += rest.Tell();
-    } else {
-      text[at++] = '?';
-    }
-  }
-  return text;
-}
 
 }  // namespace
 
@@ -153,7 +137,9 @@ void StreamProtocol::sendStatus(int status, std::string_view message) {
   for (size_t i = 0; response_.headDone() && i < head.size(); i++) {
     if (base::equalsIgnoreCase(head[i].name, "Drover-Unreachable")) json.value(head[i].value);
   }
-  socket_.send(WebSocket::Type::text, asValidUtf8(json.endList().endObject().text()));
+  // A browser drops the connection at a text message that is not UTF-8, and an error message can
+  // quote any bytes of the request.
+  socket_.send(WebSocket::Type::text, base::repairedUtf8(json.endList().endObject().text()));
 }
 
 void StreamProtocol::sendData(std::string_view data) {

@@ -1,6 +1,7 @@
 #include "workloads/hooks/chat.h"
 
 #include "base/json.h"
+#include "base/utf8.h"
 #include "docker/query.h"
 
 namespace hooks {
@@ -11,9 +12,7 @@ constexpr size_t maxChatText = 1'900;  // bytes
 
 std::string chatText(const Event& event) {
   if (event.text.size() <= maxChatText) return event.text;
-  size_t end = maxChatText;
-  while (end > 0 && (static_cast<unsigned char>(event.text[end]) & 0xc0) == 0x80) end--;
-  return event.text.substr(0, end) + "…";
+  return std::string(base::truncatedUtf8(event.text, maxChatText)) + "…";
 }
 
 std::string telegramChatOf(std::string_view url) {

@@ -109,7 +109,7 @@ Test(stream_protocol, a_broken_body_does_not_look_complete) {
 Test(stream_protocol, an_error_is_the_first_message_in_valid_utf8) {
   StreamProtocol protocol;
   protocol.fromRoute("HTTP/1.1 404 No\r\nContent-Length: 18\r\n\r\n{\"message\":\"é\xff\xe2\"}");
-  const Frames expected = {R"(text {"Status":404,"Message":"é??","Unreachable":[]})", "close 1000"};
+  const Frames expected = {R"(text {"Status":404,"Message":"é��","Unreachable":[]})", "close 1000"};
   cr_expect(sentFrames(protocol) == expected);
 }
 
