@@ -117,7 +117,6 @@ bool passesFilters(const docker::FilteredQuery& query, const Entry& container,
                    std::string_view action) {
   const auto& [id, facts] = container;
   std::string_view name = nameOfContainer(container);
-  const catalog::LabelList& labels = facts.labels;  // clang 14 captures no structured binding
   for (const docker::ListFilter& each : query.filters) {
     const std::vector<std::string>& values = each.values;
     if (values.empty()) continue;
@@ -129,8 +128,9 @@ bool passesFilters(const docker::FilteredQuery& query, const Entry& container,
     if (each.name == "container") passes = begins(id, values) || begins(name, values);
     if (each.name == "image") passes = has(values, facts.image) || begins(facts.imageId, values);
     if (each.name == "label")
-      passes = std::all_of(values.begin(), values.end(),
-                           [&](const std::string& wanted) { return isLabelled(labels, wanted); });
+      passes = std::all_of(values.begin(), values.end(), [&](const std::string& wanted) {
+        return isLabelled(facts.labels, wanted);
+      });
     if (!passes) return false;
   }
   return true;

@@ -64,13 +64,12 @@ TunnelChanges changesBetween(const Tunnels& present, const Tunnels& wanted) {
     bool isThere = isSame(present, name, tunnel);
     if (!isThere) changes.made.emplace(name, tunnel);
     const Tunnel& before = isThere ? present.at(name) : nothing;
-    // clang 14 takes no structured binding into a lambda.
-    auto into = [&device = name](std::vector<TunnelChanges::Entry>& list) {
-      return [&device, &list](const auto& one, const auto& other) {
+    auto into = [&name](std::vector<TunnelChanges::Entry>& list) {
+      return [&name, &list](const auto& one, const auto& other) {
         if constexpr (std::is_same_v<std::decay_t<decltype(one)>, Mac>) {
-          list.push_back({device, one, other});
+          list.push_back({name, one, other});
         } else {
-          list.push_back({device, other, one});
+          list.push_back({name, other, one});
         }
       };
     };

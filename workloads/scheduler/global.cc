@@ -12,9 +12,8 @@ std::vector<std::string> globalNodes(const labels::Policy& policy, const World& 
   Decision decision(policy, world, options);
   std::vector<std::string> ids;
   for (const auto& [id, state] : world.nodes()) {
-    const NodeInfo& node = *state;  // clang 14 cannot capture a structured binding
     auto passes = [&](const Filter& filter) {
-      return !filter.ofNode || filter.passes(decision, node, nullptr);
+      return !filter.ofNode || filter.passes(decision, *state, nullptr);
     };
     std::span<const Filter> all = filters();
     if (std::all_of(all.begin(), all.end(), passes)) ids.push_back(id);
