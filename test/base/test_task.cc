@@ -1,6 +1,5 @@
-// Every shape of awaiting that STYLE allows runs four ways: the child is ready at once, is resumed
-// later, throws, is destroyed while it waits. Whatever happens, each object made on the way is
-// destroyed once.
+// Every shape of awaiting runs four ways: the child is ready at once, is resumed later, throws, is
+// destroyed while it waits. Whatever happens, each object made on the way is destroyed once.
 
 #include "base/task.h"
 
@@ -174,6 +173,140 @@ Task<int> member(World& world) {
   co_return answer;
 }
 
+// Compilers before GCC 16 and clang 22 miscompile the following shapes. contrib/check-awaits
+// rejects the one that GCC 16 still miscompiles.
+
+// The token is a temporary of the awaiting expression.
+Task<int> numberOf(World& world, const Token& token) {
+  Token answer = co_await child(world, Token(world.alive, token.number()));
+  co_return answer.number();
+}
+
+struct TwoTokens {
+  Token first, second;
+};
+
+Task<int> sumOf(World& world, TwoTokens tokens) {
+  co_return tokens.first.number() + co_await numberOf(world, tokens.second);
+}
+
+Task<TwoTokens> twoTokens(World& world) {
+  Token second = co_await child(world, Token(world.alive, 15));
+  co_return TwoTokens{Token(world.alive, 5), std::move(second)};
+}
+
+Task<int> inIf(World& world) {
+  if (co_await numberOf(world, Token(world.alive, 1))) co_return 20;
+  co_return 0;
+}
+
+Task<int> inWhile(World& world) {
+  int turns = 0;
+  while (co_await numberOf(world, Token(world.alive, turns)) < 4) turns++;
+  co_return 5 * turns;
+}
+
+Task<int> inDoWhile(World& world) {
+  int turns = 0;
+  do {
+    turns++;
+  } while (co_await numberOf(world, Token(world.alive, turns)) < 4);
+  co_return 5 * turns;
+}
+
+Task<int> inSwitch(World& world) {
+  switch (co_await numberOf(world, Token(world.alive, 1))) {
+    case 1:
+      co_return 20;
+    default:
+      co_return 0;
+  }
+}
+
+Task<std::vector<Token>> tokenList(World& world) {
+  std::vector<Token> tokens;
+  for (int i = 0; i < 2; i++) tokens.push_back(co_await child(world, Token(world.alive, 10)));
+  co_return tokens;
+}
+
+Task<int> inRangeFor(World& world) {
+  int sum = 0;
+  for (const Token& each : co_await tokenList(world)) sum += each.number();
+  co_return sum;
+}
+
+Task<int> inConditional(World& world) {
+  const auto choose = [](World& world, bool waits) -> Task<Token> {
+    co_return waits ? co_await child(world, Token(world.alive, 15)) : Token(world.alive, 5);
+  };
+  const Token first = co_await choose(world, false), second = co_await choose(world, true);
+  co_return first.number() + second.number();
+}
+
+Task<int> besideLogicalOperators(World& world) {
+  const bool both =
+      co_await numberOf(world, Token(world.alive, 1)) && Token(world.alive, 1).number();
+  const bool skipped = both || co_await numberOf(world, Token(world.alive, 0));
+  const bool neither = !both && co_await numberOf(world, Token(world.alive, 1));
+  co_return skipped && !neither ? 20 : 0;
+}
+
+Task<int> conditionalArgument(World& world) {
+  co_return co_await numberOf(world,
+                              world.alive < 0 ? Token(world.alive, 0) : Token(world.alive, 20));
+}
+
+Task<int> asArgument(World& world) {
+  const auto add = [](Token one, const Token& other) { return one.number() + other.number(); };
+  co_return add(co_await child(world, Token(world.alive, 15)), Token(world.alive, 5));
+}
+
+Task<int> bracedArgument(World& world) {
+  co_return co_await sumOf(world, {Token(world.alive, 5), Token(world.alive, 15)});
+}
+
+Task<int> calledBack(World& world, std::move_only_function<int()> number) {
+  co_return co_await numberOf(world, Token(world.alive, number()));
+}
+
+Task<int> capturingArgument(World& world) {
+  co_return co_await calledBack(world, [token = Token(world.alive, 20)] { return token.number(); });
+}
+
+struct Defaults {
+  std::string text = std::string(20, 'x');  // too long for the string's own buffer
+};
+
+Task<int> withDefaults(World& world, Defaults defaults = {}) {
+  co_return co_await numberOf(world, Token(world.alive, static_cast<int>(defaults.text.size())));
+}
+
+Task<int> bracedDefault(World& world) {
+  co_return co_await withDefaults(world);
+}
+
+Task<int> sizeOf(World& world, std::vector<std::string> words) {
+  co_return co_await numberOf(world, Token(world.alive, static_cast<int>(words.at(1).size())));
+}
+
+Task<int> listArgument(World& world) {
+  co_return co_await sizeOf(world, {"short", std::string(20, 'x')});
+}
+
+Task<int> inConstructor(World& world) {
+  const std::string text(co_await numberOf(world, Token(world.alive, 20)), 'x');
+  co_return static_cast<int>(text.size());
+}
+
+Task<int> memberOfResult(World& world) {
+  co_return (co_await child(world, Token(world.alive, 20))).number();
+}
+
+Task<int> structuredBinding(World& world) {
+  const auto [first, second] = co_await twoTokens(world);
+  co_return first.number() + co_await numberOf(world, second);
+}
+
 Task<> store(Task<int> task, int& answer) {
   answer = co_await task;
 }
@@ -195,6 +328,22 @@ const struct {
     {"nested", nested},
     {"hundred deep", hundredDeep},
     {"member", member},
+    {"if", inIf},
+    {"while", inWhile},
+    {"do while", inDoWhile},
+    {"switch", inSwitch},
+    {"range for", inRangeFor},
+    {"conditional", inConditional},
+    {"logical operators", besideLogicalOperators},
+    {"conditional argument", conditionalArgument},
+    {"as an argument", asArgument},
+    {"braced argument", bracedArgument},
+    {"capturing argument", capturingArgument},
+    {"braced default", bracedDefault},
+    {"list argument", listArgument},
+    {"constructor", inConstructor},
+    {"member of the result", memberOfResult},
+    {"structured binding", structuredBinding},
 };
 
 std::string faultText(std::exception_ptr fault) {
