@@ -39,7 +39,6 @@ struct SettingKey {
   std::int64_t max = 0;
   Form form = Form::path;
   std::string_view empty = {};  // what the empty value means, if it may be empty
-  std::string_view alias = {};  // an earlier name that keeps working
   std::string_view takes = {};  // describes a text value better than its form does
 };
 

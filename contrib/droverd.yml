@@ -103,7 +103,7 @@
 #max_connections: 20000
 
 # Maximum size of a request line with its headers; larger ones get status 431. Takes a size from
-# 1KiB to 1MiB, such as 65536, 64KiB or 1MiB. Default: 64KiB. Alias: max_head_bytes.
+# 1KiB to 1MiB, such as 65536, 64KiB or 1MiB. Default: 64KiB.
 #max_header_bytes: 64KiB
 
 # Maximum number of headers in a request; more get status 431. Takes a whole number from 10 to
@@ -116,7 +116,7 @@
 #max_body_bytes: 16MiB
 
 # How long a client may take to send the request line and headers. Takes a duration from 100ms to
-# 1h, such as 500ms, 30s or 5m. Default: 30s. Alias: head_timeout.
+# 1h, such as 500ms, 30s or 5m. Default: 30s.
 #header_timeout: 30s
 
 # How long a connection may stay open without a request. Takes a duration from 1s to 24h, such as
@@ -128,7 +128,7 @@
 #connect_timeout: 5s
 
 # How long open streams may continue after SIGTERM. Takes a duration from 0ms to 1h, such as 500ms,
-# 30s or 5m. Default: 10s. Alias: grace_time.
+# 30s or 5m. Default: 10s.
 #shutdown_timeout: 10s
 
 # Default placement strategy: spread picks the node with the most free capacity, binpack the fullest
@@ -169,7 +169,7 @@
 
 # Whether the networks that clients create are overlay networks, so that containers reach each other
 # across nodes and ports are published on every node. Must be the same on every node. Takes on or
-# off. Default: on. Alias: spanning_networks.
+# off. Default: on.
 #overlay_networks: on
 
 # Address pool for networks that are created without a subnet. Takes a subnet, such as 10.0.0.0/8.
@@ -211,7 +211,7 @@
 
 # IP addresses of the upstream DNS servers for names outside the cluster, in order of preference.
 # Takes a list, each item an address with or without a port. Default: the servers in the host's
-# /etc/resolv.conf. Alias: name_servers.
+# /etc/resolv.conf.
 #dns_servers:
 #  - ""
 
@@ -222,8 +222,7 @@
 # Entrypoints of the load balancer, as NAME=PORT with an optional /tls, /tcp or /udp. A port is
 # opened when a route uses it. With the suffix /proxy, lb_trusted_proxies pass the client's address
 # by the PROXY protocol. Must be the same on every node. Takes a list of entrypoints, such as
-# web=80, websecure=443/tls, db=5432/tcp. Default: web=80, websecure=443/tls. Alias:
-# balance_entries.
+# web=80, websecure=443/tls, db=5432/tcp. Default: web=80, websecure=443/tls.
 #lb_entrypoints: web=80, websecure=443/tls
 
 # Only nodes with this label (docker node update --label-add) open the entrypoints. A key without a
@@ -236,7 +235,6 @@
 
 # Subnets of proxies in front of the nodes whose X-Forwarded-* headers are trusted. The headers of
 # other clients are replaced. Takes a list, each item a subnet, such as 10.0.0.0/8. Default: none.
-# Alias: balance_trust.
 #lb_trusted_proxies:
 #  - ""
 

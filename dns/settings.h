@@ -22,8 +22,7 @@ struct NameSettings {
               .help = "IP addresses of the upstream DNS servers for names outside the cluster, in "
                       "order of preference.",
               .form = Key::Form::address,
-              .empty = "the servers in the host's /etc/resolv.conf",
-              .alias = "name_servers"},
+              .empty = "the servers in the host's /etc/resolv.conf"},
           &NameSettings::nameServers);
     visit(Key{.name = "dns_fast_path",
               .help = "Whether droverd answers containers that send many DNS queries inside their "

@@ -132,8 +132,8 @@ void readForwardAuth(LabelGroup& group, Middleware& middleware) {
   middleware.steps.push_back({Step::Kind::forwardAuth,
                               {isTls ? "https" : "http", std::move(host), std::to_string(*number),
                                std::move(path), std::move(told), std::move(kept)}});
-  // Whom to believe about clients is the setting balance_trust's to say, and who takes part in the
-  // cluster's networks is who he says.
+  // Whom to believe about clients is the setting lb_trusted_proxies's to say, and who takes part in
+  // the cluster's networks is who he says.
   take(group, of + "trustforwardheader");
   take(group, of + "tls.insecureskipverify");
   if (take(group, of + "authresponseheadersregex"))

@@ -61,8 +61,7 @@ std::string defaultText(const base::SettingKey& key, T Group::*member) {
 template <class T, class Group>
 std::string helpText(const base::SettingKey& key, T Group::*member) {
   return std::string(key.help) + " Takes " + describe(key, initial(member)) +
-         ". Default: " + defaultText(key, member) + "." +
-         (key.alias.empty() ? "" : " Alias: " + std::string(key.alias) + ".");
+         ". Default: " + defaultText(key, member) + ".";
 }
 
 void replaceAll(std::string& text, std::string_view from, std::string_view to) {
@@ -76,8 +75,7 @@ template <class T, class Group>
 std::string markdownRow(const base::SettingKey& key, T Group::*member) {
   std::string value = encode(initial(member));
   value = value.empty() ? std::string(key.empty) : "`" + value + "`";
-  const std::string alias = key.alias.empty() ? "" : " Alias: `" + std::string(key.alias) + "`.";
-  return "| `" + std::string(key.name) + "` | " + std::string(key.help) + alias + " | " +
+  return "| `" + std::string(key.name) + "` | " + std::string(key.help) + " | " +
          describe(key, initial(member)) + " | " + value + " | " +
          ((key.reloads || isSharedSetting(key.name)) ? "yes" : "no") + " |\n";
 }
@@ -148,9 +146,6 @@ CommandLine parseCommandLine(int argc, const char* const* argv, std::string_view
     option->group("Settings")->option_text("VALUE");
     option->expected(1)->multi_option_policy(CLI::MultiOptionPolicy::TakeAll);
     settings.push_back(option);
-    if (key.alias.empty()) return;
-    CLI::Option* alias = app.add_option(flagName(key.alias))->group("")->excludes(option);
-    settings.push_back(alias->expected(1)->multi_option_policy(CLI::MultiOptionPolicy::TakeAll));
   });
 
   try {
@@ -177,12 +172,9 @@ CommandLine parseCommandLine(int argc, const char* const* argv, std::string_view
   line.source.fileMustExist = file->count() > 0;
   auto option = settings.begin();
   Config::fields([&](const base::SettingKey& key, auto) {
-    for (std::string_view name : {key.name, key.alias}) {
-      if (name.empty()) continue;
-      const CLI::Option& flag = **option++;
-      if (flag.count() > 0)
-        line.source.flags.push_back({std::string(name), flag.results(), flagName(name)});
-    }
+    const CLI::Option& flag = **option++;
+    if (flag.count() > 0)
+      line.source.flags.push_back({std::string(key.name), flag.results(), flagName(key.name)});
   });
   line.config = load(line.source);
 

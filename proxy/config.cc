@@ -43,15 +43,6 @@ Setting joined(const Setting& setting) {
   return {setting.key, {encode(setting.values)}, setting.where};
 }
 
-// Returns the name of the setting for which `key` is an alias, or else `key`.
-std::string currentName(const std::string& key) {
-  std::string name = key;
-  Config::fields([&](const base::SettingKey& each, auto) {
-    if (!each.alias.empty() && each.alias == key) name = each.name;
-  });
-  return name;
-}
-
 // Puts settings into a Config, noting what is wrong with them and where each key came from.
 class Assembly {
  public:
@@ -74,7 +65,7 @@ class Assembly {
   void apply(const Setting& setting) {
     bool known = false;
     Config::fields([&](const base::SettingKey& key, auto member) {
-      if (key.name != currentName(setting.key)) return;
+      if (key.name != setting.key) return;
       known = true;
       config_.givenKeys.emplace(key.name);
       where_[std::string(key.name)] =
@@ -238,7 +229,7 @@ Config assemble(const base::YamlFile& yaml, std::string_view file,
                     entry.isList,
                     entry.isMapping};
     std::replace(setting.key.begin(), setting.key.end(), '-', '_');
-    if (auto [first, isNew] = lines.emplace(currentName(setting.key), entry.line); !isNew)
+    if (auto [first, isNew] = lines.emplace(setting.key, entry.line); !isNew)
       assembly.problem(setting.where + ": " + inQuotes(entry.key) + " is already set in line " +
                        std::to_string(first->second));
     bool hasNull = false;
@@ -295,9 +286,8 @@ Reloaded reload(const Config& running, const Config& fresh) {
   return result;
 }
 
-std::string sharedSettingName(std::string key) {
-  std::ranges::replace(key, '-', '_');
-  const std::string name = currentName(key);
+std::string sharedSettingName(std::string name) {
+  std::ranges::replace(name, '-', '_');
   if (isSharedSetting(name)) return name;
   std::vector<std::string> shared;
   bool isOfNode = false;
@@ -310,7 +300,7 @@ std::string sharedSettingName(std::string key) {
                        ConfigSource().file + " on each node"});
   const std::string best = base::nearest(name, shared);
   throw ConfigError(
-      {"unknown setting " + inQuotes(key) +
+      {"unknown setting " + inQuotes(name) +
        (best.empty() ? "; see \"docker drover config ls\"" : "; did you mean " + best + "?")});
 }
 

@@ -61,7 +61,7 @@ Reloaded reload(const Config& running, const Config& fresh);
 // The cluster's settings (shared_settings.h). These throw ConfigError.
 
 // Returns the name of the shared setting for a key as a user may write it.
-std::string sharedSettingName(std::string key);
+std::string sharedSettingName(std::string name);
 // Returns the value as droverd writes it.
 std::string canonicalValue(const std::string& name, const std::string& value);
 // Returns `own` with the shared values for the keys that it was not given.

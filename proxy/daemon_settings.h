@@ -177,8 +177,7 @@ struct DaemonSettings {
             .help = "Maximum size of a request line with its headers; larger ones get status 431.",
             .reloads = true,
             .min = kib,
-            .max = mib,
-            .alias = "max_head_bytes"},
+            .max = mib},
         &DaemonSettings::maxHeadBytes);
     visit(Key{.name = "max_headers",
               .help = "Maximum number of headers in a request; more get status 431.",
@@ -198,8 +197,7 @@ struct DaemonSettings {
               .help = "How long a client may take to send the request line and headers.",
               .reloads = true,
               .min = 100,
-              .max = hour,
-              .alias = "head_timeout"},
+              .max = hour},
           &DaemonSettings::headTimeout);
     visit(Key{.name = "idle_timeout",
               .help = "How long a connection may stay open without a request.",
@@ -217,8 +215,7 @@ struct DaemonSettings {
               .help = "How long open streams may continue after SIGTERM.",
               .reloads = true,
               .min = 0,
-              .max = hour,
-              .alias = "grace_time"},
+              .max = hour},
           &DaemonSettings::graceTime);
   }
 };

@@ -32,8 +32,7 @@ struct BalanceSettings {
                       "lb_trusted_proxies pass the client's address by the PROXY protocol. Must be "
                       "the same on every node.",
               .form = Key::Form::entries,
-              .empty = "no load balancing",
-              .alias = "balance_entries"},
+              .empty = "no load balancing"},
           &BalanceSettings::balanceEntries);
     visit(Key{.name = "balance_nodes",
               .help = "Only nodes with this label (docker node update --label-add) open the "
@@ -50,8 +49,7 @@ struct BalanceSettings {
               .help = "Subnets of proxies in front of the nodes whose X-Forwarded-* headers are "
                       "trusted. The headers of other clients are replaced.",
               .form = Key::Form::subnet,
-              .empty = "none",
-              .alias = "balance_trust"},
+              .empty = "none"},
           &BalanceSettings::balanceTrust);
     visit(Key{.name = "balance_access_log",
               .help = "Syslog destination of the JSON access log: /dev/log, or ADDR:PORT for UDP.",

@@ -29,8 +29,7 @@ struct NetworkSettings {
     visit(Key{.name = "overlay_networks",
               .help = "Whether the networks that clients create are overlay networks, so that "
                       "containers reach each other across nodes and ports are published on every "
-                      "node. Must be the same on every node.",
-              .alias = "spanning_networks"},
+                      "node. Must be the same on every node."},
           &NetworkSettings::spanningNetworks);
     visit(Key{.name = "network_pool",
               .help = "Address pool for networks that are created without a subnet.",

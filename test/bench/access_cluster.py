@@ -81,7 +81,7 @@ class Node(Proxy):
         return ["setpriv", f"--regid={self.group}", "--keep-groups", "env", *self.environment, self.program,
                 "--config", self.write("droverd.yml", ""), "--engine", f"unix://{self.engine.socket}",
                 "--listen", f"unix://{self.socket}", "--listen", f"tcp://{self.address}:{TLS_PORT}",
-                "--state-dir", self.folder / "state", "--name", self.name, "--spanning-networks=off", *self.flags]
+                "--state-dir", self.folder / "state", "--name", self.name, "--overlay-networks=off", *self.flags]
 
     def place(self):
         return dict.fromkeys(["ListenAddr", "AdvertiseAddr"], f"{self.address}:{CLUSTER_PORT}")

@@ -215,7 +215,7 @@ def setting(request, config_dir):
 
 @pytest.fixture
 def start_droverd(engine, workdir, certs, request):
-    """Starts daemons of a test's own: start_droverd("--head-timeout", "1s", tls=True)."""
+    """Starts daemons of a test's own: start_droverd("--header-timeout", "1s", tls=True)."""
     started = []
 
     def start(*args, tls=False, engine_socket=engine.socket, log_format="json"):

@@ -25,7 +25,7 @@ HEAD_TIMEOUT = 1.0
 @pytest.fixture(scope="module")
 def target(engine, workdir, certs):
     """A daemon of this module's own, which gives up on unfinished heads after a second."""
-    daemon = Droverd(workdir / "bad", engine.socket, certs, ["--head-timeout", "1s"]).start()
+    daemon = Droverd(workdir / "bad", engine.socket, certs, ["--header-timeout", "1s"]).start()
     yield daemon
     daemon.stop()
     daemon.check_log_has_no_error()

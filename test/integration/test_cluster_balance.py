@@ -19,7 +19,7 @@ SERVE = r"""mkdir -p /w/cgi-bin; printf '#!/bin/sh\nprintf "Content-Type: text/p
 chmod +x /w/cgi-bin/at; hostname >/w/index.html; exec httpd -f -h /w"""
 
 
-ENTRIES = "--balance-entries=web=80,websecure=443/tls"
+ENTRIES = "--lb-entrypoints=web=80,websecure=443/tls"
 
 
 @pytest.fixture(scope="module")

@@ -21,7 +21,7 @@ TRUSTED_PROXY = "127.0.0.9"
 
 @pytest.fixture(scope="module")
 def cluster(lab, workdir, config_dir):
-    with clustered(lab, workdir, config_dir, "--balance-entries=web=80,websecure=443/tls,dns=5353/udp",
+    with clustered(lab, workdir, config_dir, "--lb-entrypoints=web=80,websecure=443/tls,dns=5353/udp",
                    f"--lb-trusted-proxies={TRUSTED_PROXY}/32") as nodes:
         yield nodes
 

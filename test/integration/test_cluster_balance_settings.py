@@ -43,7 +43,7 @@ def authority(lab, workdir):
 
 @pytest.fixture(scope="module")
 def cluster(lab, workdir, config_dir, authority):
-    with clustered(lab, workdir, config_dir, f"{ENTRIES},behind=8081/proxy", "--balance-trust=127.0.0.0/8",
+    with clustered(lab, workdir, config_dir, f"{ENTRIES},behind=8081/proxy", "--lb-trusted-proxies=127.0.0.0/8",
                    f"--acme-server={authority}", "--metrics-listen=127.0.0.1:9323", "--webhook-listen=0.0.0.0:8098",
                    "--balance-access-log=127.0.0.1:5514") as nodes:  # fmt: skip
         yield nodes

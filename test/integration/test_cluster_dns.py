@@ -36,7 +36,7 @@ def outside(lab):
 
 @pytest.fixture(scope="module")
 def cluster(lab, outside, workdir, config_dir):
-    with clustered(lab, workdir, config_dir, "--name-servers", lab.hosts[0].address) as nodes:
+    with clustered(lab, workdir, config_dir, "--dns-servers", lab.hosts[0].address) as nodes:
         yield nodes
 
 

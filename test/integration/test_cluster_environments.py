@@ -23,7 +23,7 @@ pytestmark = pytest.mark.slow
 
 LABEL = "io.drover.environment"
 MARKER = "onlyprod"
-ARGS = (*access.ACCESS_ARGS, "--balance-entries=web=80")
+ARGS = (*access.ACCESS_ARGS, "--lb-entrypoints=web=80")
 COMPOSE = """
 services:
   web:

@@ -1,4 +1,4 @@
-"""Clusters with spanning_networks off: each network is on the node that it was made on."""
+"""Clusters with overlay_networks off: each network is on the node that it was made on."""
 
 import pytest
 
@@ -8,7 +8,7 @@ from harness.engine import wait_until
 
 @pytest.fixture(scope="module")
 def cluster(lab, workdir, config_dir):
-    with clustered(lab, workdir, config_dir, "--spanning-networks=off") as nodes:
+    with clustered(lab, workdir, config_dir, "--overlay-networks=off") as nodes:
         yield nodes
 
 

@@ -12,7 +12,7 @@ from harness.cluster import clustered
 from harness.engine import wait_until
 from harness.spanning import inside, tidy
 
-ENTRIES = "--balance-entries=web=80,websecure=443/tls,ssh=2222/tcp"
+ENTRIES = "--lb-entrypoints=web=80,websecure=443/tls,ssh=2222/tcp"
 
 # At each of its ports: the service, the port, and what was asked.
 SERVE = r"""cat >/answer <<'END'

@@ -16,7 +16,7 @@ DNS = "io.rancher.container.dns"
 
 @pytest.fixture(scope="module")
 def cluster(lab, outside, workdir, config_dir):  # noqa: F811
-    with clustered(lab, workdir, config_dir, "--name-servers", lab.hosts[0].address, "--metrics-listen=127.0.0.1:9323") as nodes:
+    with clustered(lab, workdir, config_dir, "--dns-servers", lab.hosts[0].address, "--metrics-listen=127.0.0.1:9323") as nodes:
         yield nodes
 
 

@@ -93,10 +93,10 @@ def test_every_shipped_key_is_accepted_with_its_default(config_file):
         ("max_connections: 0\n", [":1: max_connections", "1 to 1000000"]),
         ("max_connections: [1, 2]\n", [":1: max_connections", "not a list"]),
         ("max_connections:\n  a: b\n", ["max_connections"]),
-        ("head_timeout: 5\n", [":1: head_timeout", "500ms, 30s or 5m"]),
-        ("head_timeout: -1s\n", [":1: head_timeout"]),
-        ("grace_time: 9000h\n", [":1: grace_time"]),
-        ("max_head_bytes: 10TiB\n", [":1: max_head_bytes", "64KiB"]),
+        ("header_timeout: 5\n", [":1: header_timeout", "500ms, 30s or 5m"]),
+        ("header_timeout: -1s\n", [":1: header_timeout"]),
+        ("shutdown_timeout: 9000h\n", [":1: shutdown_timeout"]),
+        ("max_header_bytes: 10TiB\n", [":1: max_header_bytes", "64KiB"]),
         ("socket_mode: rw\n", [":1: socket_mode", "0660"]),
         ("socket_mode: '0999'\n", [":1: socket_mode"]),
         ("name: a b\n", [":1: name"]),
@@ -329,7 +329,7 @@ def test_idle_connections_are_closed_after_the_idle_timeout(start_droverd, confi
 
 
 def test_streams_have_no_time_limit(start_droverd, config_dir, direct):
-    daemon = start_droverd("--idle-timeout", "1s", "--head-timeout", "100ms")
+    daemon = start_droverd("--idle-timeout", "1s", "--header-timeout", "100ms")
     with daemon.endpoint(config_dir).connect(timeout=5) as connection:
         connection.request("GET", '/events?filters={"type":["volume"]}')
         assert connection.read_head().status == 200
@@ -419,7 +419,7 @@ def test_sighup_takes_a_renewed_certificate(start_droverd, config_dir, certs, tm
 
 
 def test_sigterm_ends_an_idle_droverd_at_once(start_droverd, config_dir):
-    daemon = start_droverd("--grace-time", "30s", tls=True)
+    daemon = start_droverd("--shutdown-timeout", "30s", tls=True)
     idle = [daemon.endpoint(config_dir).connect(), daemon.tls_endpoint(config_dir).connect()]
     assert idle[0].call("GET", "/_ping").status == 200
     began = time.monotonic()
@@ -440,7 +440,7 @@ def test_a_crash_leaves_no_core_dump(start_droverd, tmp_path, monkeypatch):
 
 def test_a_stream_gets_its_grace_time(start_droverd, config_dir, direct):
     """After SIGTERM a running stream goes on to its own end, and nobody new gets in."""
-    daemon = start_droverd("--grace-time", "20s")
+    daemon = start_droverd("--shutdown-timeout", "20s")
     endpoint = daemon.endpoint(config_dir)
     run(direct, "subject", "sh", "-c", "for i in 1 2 3 4; do echo line $i; sleep 0.5; done")
     with endpoint.connect() as connection:
@@ -464,7 +464,7 @@ def cannot_connect(endpoint):
 
 
 def test_a_stream_that_outlasts_the_grace_time_is_ended(start_droverd, config_dir, sleeper):
-    daemon = start_droverd("--grace-time", "1s")
+    daemon = start_droverd("--shutdown-timeout", "1s")
     with daemon.endpoint(config_dir).connect(timeout=10) as connection:
         connection.request("GET", f"/containers/{sleeper}/logs?follow=1&stdout=1")
         assert connection.read_head().status == 200
@@ -476,7 +476,7 @@ def test_a_stream_that_outlasts_the_grace_time_is_ended(start_droverd, config_di
 
 
 def test_a_second_signal_ends_at_once(start_droverd, config_dir, sleeper):
-    daemon = start_droverd("--grace-time", "1h")
+    daemon = start_droverd("--shutdown-timeout", "1h")
     with daemon.endpoint(config_dir).connect() as connection:
         connection.request("GET", f"/containers/{sleeper}/logs?follow=1&stdout=1")
         assert connection.read_head().status == 200
@@ -490,7 +490,7 @@ def test_a_second_signal_ends_at_once(start_droverd, config_dir, sleeper):
 
 
 def test_a_request_under_way_is_finished(start_droverd, config_dir, direct):
-    daemon = start_droverd("--grace-time", "20s")
+    daemon = start_droverd("--shutdown-timeout", "20s")
     run(direct, "subject", "sh", "-c", "sleep 1; exit 8")
     with daemon.endpoint(config_dir).connect() as connection:
         connection.request("POST", "/v1.29/containers/subject/wait", b"")

@@ -57,7 +57,7 @@ SPELLINGS = [
 ]
 
 # A cluster on this machine itself, whose network is left alone.
-NO_NETWORKS = ("--spanning-networks", "off")
+NO_NETWORKS = ("--overlay-networks", "off")
 
 
 def said(endpoint, data):

@@ -113,7 +113,7 @@ rebalance_interval: 2m
 reschedule: on
 fence_after: 20s
 hooks: exec=/hook
-spanning_networks: off
+overlay_networks: off
 network_pool: 10.0.0.0/8
 network_prefix: 20
 cluster_network: on
@@ -123,12 +123,12 @@ wireguard_port: 51820
 vxlan_port: 4790
 firewall_exceptions: off
 publish_allow: [192.0.2.0/24, 2001:db8::/32]
-name_servers: [10.0.0.53, "10.0.0.54:5353"]
-balance_entries: web=81, db=5432/tcp
+dns_servers: [10.0.0.53, "10.0.0.54:5353"]
+lb_entrypoints: web=81, db=5432/tcp
 balance_nodes: role=edge
 acme_tls_alpn: on
 balance_certificates: /certificates
-balance_trust: [10.0.0.0/8]
+lb_trusted_proxies: [10.0.0.0/8]
 balance_access_log: /dev/log
 acme_server: letsencrypt
 acme_email: root@example.com
@@ -146,13 +146,13 @@ local_passwords: off
 log_level: debug
 log_format: json
 max_connections: 10
-max_head_bytes: 2KiB
+max_header_bytes: 2KiB
 max_headers: 50
 max_body_bytes: 100000
-head_timeout: 500ms
+header_timeout: 500ms
 idle_timeout: 2h
 connect_timeout: 1m
-grace_time: 0
+shutdown_timeout: 0
 storage_keep_removed: 2h
 storage_keep_manual: 3h
 storage_min_free: 5
@@ -306,25 +306,25 @@ Test(config, bad_settings_are_named_with_file_line_key_and_what_is_allowed) {
        "f:1: max_connections: \"4294967297\" is not a whole number from 1 to 1000000"},
       {"max_connections: 99999999999999999999\n",
        "f:1: max_connections: \"99999999999999999999\" is not a whole number from 1 to 1000000"},
-      {"max_head_bytes: 2MiB\n",
-       "f:1: max_head_bytes: \"2MiB\" is not a size from 1KiB to 1MiB, such as 65536, 64KiB or "
+      {"max_header_bytes: 2MiB\n",
+       "f:1: max_header_bytes: \"2MiB\" is not a size from 1KiB to 1MiB, such as 65536, 64KiB or "
        "1MiB"},
-      {"max_head_bytes: 64 kilos\n",
-       "f:1: max_head_bytes: \"64 kilos\" is not a size from 1KiB to 1MiB, "
+      {"max_header_bytes: 64 kilos\n",
+       "f:1: max_header_bytes: \"64 kilos\" is not a size from 1KiB to 1MiB, "
        "such as 65536, 64KiB or 1MiB"},
-      {"max_head_bytes: 9223372036854775807GiB\n",
-       "f:1: max_head_bytes: \"9223372036854775807GiB\" is not a size from 1KiB to 1MiB, "
+      {"max_header_bytes: 9223372036854775807GiB\n",
+       "f:1: max_header_bytes: \"9223372036854775807GiB\" is not a size from 1KiB to 1MiB, "
        "such as 65536, 64KiB or 1MiB"},
       {"audit: always\n", "f:1: audit: \"always\" is not one of auto, on, off"},
       {"audit_syslog: udp://logs:514\n",
        "f:1: audit_syslog: \"udp://logs:514\" is not unix:///PATH or tls://HOST:PORT"},
-      {"head_timeout: 30\n",
-       "f:1: head_timeout: \"30\" is not a duration from 100ms to 1h, "
+      {"header_timeout: 30\n",
+       "f:1: header_timeout: \"30\" is not a duration from 100ms to 1h, "
        "such as 500ms, 30s or 5m"},
-      {"head_timeout: 0\n",
-       "f:1: head_timeout: \"0\" is not a duration from 100ms to 1h, such as 500ms, 30s or 5m"},
-      {"head_timeout: 5 minutes\n",
-       "f:1: head_timeout: \"5 minutes\" is not a duration from 100ms "
+      {"header_timeout: 0\n",
+       "f:1: header_timeout: \"0\" is not a duration from 100ms to 1h, such as 500ms, 30s or 5m"},
+      {"header_timeout: 5 minutes\n",
+       "f:1: header_timeout: \"5 minutes\" is not a duration from 100ms "
        "to 1h, such as 500ms, 30s or 5m"},
       {"socket_mode: 660x\n", "f:1: socket_mode: \"660x\" is not an octal file mode such as 0660"},
       {"socket_mode: 0888\n", "f:1: socket_mode: \"0888\" is not an octal file mode such as 0660"},
@@ -509,7 +509,7 @@ Test(config, the_reference_has_a_line_for_each_key_in_three_forms) {
 
 Test(config, reload_takes_over_what_it_can_and_names_the_rest) {
   Config running = configOf("log_level: info\nname: a\ntls_key: /k\ntls_ca: /ca\n");
-  Config fresh = configOf("log_level: debug\nname: b\nhead_timeout: 1s\ntls_key: /k2\n");
+  Config fresh = configOf("log_level: debug\nname: b\nheader_timeout: 1s\ntls_key: /k2\n");
   proxy::Reloaded result = proxy::reload(running, fresh);
 
   Config want = running;
@@ -536,7 +536,7 @@ Test(config, reload_reads_the_file_anew_and_the_flags_win_again) {
 Test(config, usual_spellings_mean_the_same_as_the_documented_ones) {
   cr_expect(configOf("log_level: DEBUG\n").logLevel == base::Level::debug);
   cr_expect(configOf("log-level: warning\n").logLevel == base::Level::warn);
-  cr_expect(configOf("grace_time: 1m30s\n").graceTime == 90s);
+  cr_expect(configOf("shutdown_timeout: 1m30s\n").graceTime == 90s);
   for (std::string size : {"16MB", "16M", "16m", "16 MiB"})
     cr_expect_eq(configOf("max_body_bytes: " + size).maxBodyBytes, 16U << 20U, "%s", size.c_str());
   for (std::string off : {"false", "No", "OFF", "0"})
@@ -544,43 +544,9 @@ Test(config, usual_spellings_mean_the_same_as_the_documented_ones) {
   cr_expect(configOf("node_labels:\n  zone: a\n  disk: ssd\n").nodeLabels ==
             configOf("node_labels: [zone=a, disk=ssd]\n").nodeLabels);
   for (std::string entries : {"[web=80, db=5432/tcp]", "{web: 80, db: 5432/tcp}"})
-    cr_expect_eq(configOf("balance_entries: " + entries).balanceEntries, "web=80, db=5432/tcp");
+    cr_expect_eq(configOf("lb_entrypoints: " + entries).balanceEntries, "web=80, db=5432/tcp");
   cr_expect(configOf("metrics_listen: :9323\n").metricsListen ==
             configOf("metrics_listen: 0.0.0.0:9323\n").metricsListen);
-}
-
-Test(config, a_renamed_setting_is_accepted_under_either_name_but_not_both) {
-  struct Renamed {
-    std::string name, alias, value;
-  };
-  const Renamed rows[] = {{"overlay_networks", "spanning_networks", "off"},
-                          {"lb_entrypoints", "balance_entries", "web=81"},
-                          {"lb_trusted_proxies", "balance_trust", "10.0.0.0/8"},
-                          {"dns_servers", "name_servers", "10.0.0.53"},
-                          {"shutdown_timeout", "grace_time", "7s"},
-                          {"max_header_bytes", "max_head_bytes", "2KiB"},
-                          {"header_timeout", "head_timeout", "7s"}};
-  const TemporaryFile empty("");
-  for (const Renamed& row : rows) {
-    auto line = [&](const std::string& key) { return key + ": " + row.value + "\n"; };
-    auto flag = [&](std::string key) {
-      std::replace(key.begin(), key.end(), '_', '-');
-      return "--" + key + "=" + row.value;
-    };
-    const char* about = row.name.c_str();
-    const Config wanted = configOf(line(row.name));
-    cr_expect_not(wanted == configOf(""), "%s", about);
-    cr_expect(configOf(line(row.alias)) == wanted, "%s", about);
-    cr_expect_eq(problemsOf(line(row.name) + line(row.alias)),
-                 "f:2: \"" + row.alias + "\" is already set in line 1", "%s", about);
-
-    const std::string current = flag(row.name), earlier = flag(row.alias);
-    for (const std::string& each : {current, earlier})
-      cr_expect(parse({"--config", empty.name(), each.c_str()}).config == wanted, "%s",
-                each.c_str());
-    cr_expect_neq(problemsOfFlags({"--config", empty.name(), current.c_str(), earlier.c_str()}), "",
-                  "%s", about);
-  }
 }
 
 Test(config, acme_settings_are_not_described_as_paths) {

@@ -29,17 +29,17 @@ log_format: text
 
 max_connections: 20000
 
-max_head_bytes: 64KiB
+max_header_bytes: 64KiB
 
 max_headers: 200
 
 max_body_bytes: 16MiB
 
-head_timeout: 30s
+header_timeout: 30s
 
 idle_timeout: 5m
 
 connect_timeout: 5s
 
-grace_time: 10s
+shutdown_timeout: 10s
 
