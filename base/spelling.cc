@@ -37,4 +37,9 @@ std::string nearest(std::string_view word, const std::vector<std::string>& words
   return best;
 }
 
+std::string nearestByTypo(std::string_view word, const std::vector<std::string>& words) {
+  std::string best = nearest(word, words);
+  return distance(word, best) <= 2 ? best : std::string();
+}
+
 }  // namespace base

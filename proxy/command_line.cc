@@ -109,9 +109,10 @@ std::string unknownFlag(const CLI::App& app, const std::string& text) {
   std::string flag = text.substr(0, text.find('='));
   std::vector<std::string> names;
   for (const CLI::Option* option : app.get_options()) names.push_back(option->get_name());
-  std::string best = base::nearest(flag, names);
+  std::string best = base::nearestByTypo(flag, names);
   return flag + ": unknown flag; " +
-         (best.empty() ? "see droverd --help" : "did you mean " + best + "?");
+         (best.empty() ? "see droverd --help, and the changelog for renamed flags"
+                       : "did you mean " + best + "?");
 }
 
 }  // namespace

@@ -151,10 +151,11 @@ class Assembly {
   void unknown(const Setting& setting) {
     std::vector<std::string> keys;
     Config::fields([&](const base::SettingKey& key, auto) { keys.emplace_back(key.name); });
-    std::string best = base::nearest(setting.key, keys);
+    std::string best = base::nearestByTypo(setting.key, keys);
     problem(setting.where + ": unknown key " + inQuotes(setting.key) +
-            (best.empty() ? "; see droverd --help for the valid keys"
-                          : "; did you mean " + best + "?"));
+            (best.empty()
+                 ? "; see droverd --help for the valid keys, and the changelog for renamed ones"
+                 : "; did you mean " + best + "?"));
   }
 
   void useHostName() {
@@ -298,7 +299,7 @@ std::string sharedSettingName(std::string name) {
   if (isOfNode)
     throw ConfigError({name + " cannot be set for the whole cluster; set it in " +
                        ConfigSource().file + " on each node"});
-  const std::string best = base::nearest(name, shared);
+  const std::string best = base::nearestByTypo(name, shared);
   throw ConfigError(
       {"unknown setting " + inQuotes(name) +
        (best.empty() ? "; see \"docker drover config ls\"" : "; did you mean " + best + "?")});

@@ -288,7 +288,12 @@ Test(config, bad_settings_are_named_with_file_line_key_and_what_is_allowed) {
       {"log_level: info\nlog-level: info\n", "f:2: \"log-level\" is already set in line 1"},
       {"log_level:\n  a: b\n", "f:1: log_level: cannot be a mapping"},
       {"lisen: fd://\n", "f:1: unknown key \"lisen\"; did you mean listen?"},
-      {"colour: red\n", "f:1: unknown key \"colour\"; see droverd --help for the valid keys"},
+      {"colour: red\n",
+       "f:1: unknown key \"colour\"; see droverd --help for the valid keys, and the changelog for "
+       "renamed ones"},
+      {"name_servers: 10.0.0.53\n",
+       "f:1: unknown key \"name_servers\"; see droverd --help for the valid keys, and the "
+       "changelog for renamed ones"},
       {"log_level:\n", "f:1: log_level: has no value; set one or remove the line"},
       {"listen: [fd://, ~]\n", "f:1: listen: has no value; set one or remove the line"},
       {"log_level: [info]\n", "f:1: log_level: takes one value, not a list"},
@@ -427,7 +432,8 @@ Test(config, bad_flags_are_named_with_what_is_allowed) {
       {{"--log-levle", "info"},
        "--log-levle: unknown flag; did you mean --log-level?\n"
        "info: unexpected argument; droverd takes only flags, see --help"},
-      {{"--colour=red"}, "--colour: unknown flag; see droverd --help"},
+      {{"--colour=red"},
+       "--colour: unknown flag; see droverd --help, and the changelog for renamed flags"},
       {{"start"}, "start: unexpected argument; droverd takes only flags, see --help"},
       {{"--name", "a", "--name", "b"}, "--name: takes one value, not a list"},
       {{"--listen", "tcp://0.0.0.0:1", "--tls-cert", "/cert"},
