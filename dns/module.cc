@@ -59,8 +59,8 @@ Module::Module(catalog::Context& c, overlay::Module& overlay, const NameSettings
        .pattern = "/drover/dns?name!&as",
        .action = "cluster.diagnose",
        .target = catalog::Target::viewed,
-       .help = "Shows which containers a DNS name resolves to. `as` names the container that asks.",
-       .alias = "/drover/names"},
+       .help =
+           "Shows which containers a DNS name resolves to. `as` names the container that asks."},
       [this](const catalog::ApiRequest& request) {
         const std::string name = request.query.value("name"), container = request.query.value("as");
         if (name.empty()) throw base::ApiError(400, "the name parameter is required");

@@ -11,7 +11,9 @@
 namespace proxy {
 namespace {
 
-constexpr std::string_view webhookPath = "/drover/webhooks/", webhookAlias = "/drover/hooks/";
+constexpr std::string_view webhookPath = "/drover/webhooks/";
+// Registries and Git hosts store URLs with this path, and the cluster cannot change them there.
+constexpr std::string_view webhookAlias = "/drover/hooks/";
 
 std::string ownEnvironmentName(const cluster::Nodes& nodes) {
   if (!nodes.clustered()) return {};

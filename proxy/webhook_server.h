@@ -1,6 +1,6 @@
 #pragma once
 
-// POST /drover/hooks/TOKEN for programs outside of the cluster, on a listener of its own, where
+// POST /drover/webhooks/TOKEN for programs outside of the cluster, on a listener of its own, where
 // nothing else is served. These calls do not pass the gate, so they are audited here.
 
 #include "access/audit/log.h"

@@ -92,13 +92,7 @@ class DocumentWriter {
   void writeOperation(std::span<const Operation> descriptions) {
     const Operation& operation = descriptions.front();
     json_.object(base::lowered(operation.method)).member("operationId", operationIdOf(operation));
-    if (operation.aliasOf.empty()) {
-      json_.member("description", operation.help);
-    } else {
-      json_.member("description", "Alias of `" + std::string(operation.method) + " " +
-                                      std::string(operation.aliasOf) + "`.");
-      json_.member("deprecated", true);
-    }
+    json_.member("description", operation.help);
     json_.member("x-action", operation.action);
     writeParameters(operation);
     if (operation.request || !operation.requestMedia.empty()) {

@@ -20,7 +20,6 @@ struct Operation {
   const base::JsonType* request = nullptr;
   const base::JsonType* response = nullptr;
   std::string_view requestMedia = {}, responseMedia = {};  // for a body that is not one JSON value
-  std::string_view aliasOf = {};                           // the pattern that has replaced this one
 };
 
 // Throws std::logic_error if one struct is part of both a request and a response, because their

@@ -96,7 +96,7 @@ int networkStatus(Context& context) {
 
 int dnsLookup(Context& context) {
   const std::string& name = context.operands[0];
-  const auto found = context.client.get<api::Resolution>("/drover/names?name=" + escaped(name) +
+  const auto found = context.client.get<api::Resolution>("/drover/dns?name=" + escaped(name) +
                                                          "&as=" + escaped(context.value("from")));
   if (found.containers.empty())
     throw std::runtime_error("no container has the name " + name + " on these networks: " +

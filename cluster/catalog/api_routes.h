@@ -66,11 +66,10 @@ struct ApiRoute {
   std::string_view pattern;
   std::string_view action;  // KIND.VERB, as in proxy::Route
   Target target = Target::undeclared;
-  std::string_view help;        // for the API reference
-  size_t maxBody = 0;           // bytes; with 0, a route without a request type reads no body
-  int status = 200;             // of a success
-  std::string_view alias = {};  // an earlier pattern that keeps working
-  bool needsCluster = true;     // outside of a cluster the request goes to the engine
+  std::string_view help;     // for the API reference
+  size_t maxBody = 0;        // bytes; with 0, a route without a request type reads no body
+  int status = 200;          // of a success
+  bool needsCluster = true;  // outside of a cluster the request goes to the engine
   UnknownMembers unknownMembers = UnknownMembers::refused;
   std::string_view requestMedia = {}, responseMedia = {};  // if the body is not one JSON value
 

@@ -86,13 +86,8 @@ std::string openApiDocument(const catalog::ApiRoutes& routes) {
   for (const std::vector<catalog::ApiRoute>* list : {&routes.all(), &routes.described()}) {
     for (const catalog::ApiRoute& each : *list) {
       if (each.isForNodes) continue;
-      api::Operation operation{each.method,       each.pattern,      each.query,   each.action,
-                               each.help,         each.status,       each.request, each.response,
-                               each.requestMedia, each.responseMedia};
-      all.push_back(operation);
-      if (each.alias.empty()) continue;
-      operation.aliasOf = std::exchange(operation.pattern, each.alias);
-      all.push_back(operation);
+      all.push_back({each.method, each.pattern, each.query, each.action, each.help, each.status,
+                     each.request, each.response, each.requestMedia, each.responseMedia});
     }
   }
   return api::openApiDocument(std::move(all));

@@ -334,12 +334,9 @@ std::vector<Route> routesWith(const catalog::ApiRoutes& registered) {
     if (each.isClusterWide) answers.host = needsCluster;
     if (!each.needsCluster) answers = {toModule, toModule, passOn};
     if (each.isForNodes) answers = {passOn, passOn, toModule};
-    for (std::string_view pattern : {each.pattern, each.alias}) {
-      if (pattern.empty()) continue;
-      RouteTraits traits = each.isForNodes ? RouteTraits() : forClients;
-      if (each.isClusterWide) traits.reach = Reach::cluster;
-      all.emplace_back(each.method, pattern, each.action, answers, traits).registered = &each;
-    }
+    RouteTraits traits = each.isForNodes ? RouteTraits() : forClients;
+    if (each.isClusterWide) traits.reach = Reach::cluster;
+    all.emplace_back(each.method, each.pattern, each.action, answers, traits).registered = &each;
   }
   all.push_back(routes().back());
   return all;

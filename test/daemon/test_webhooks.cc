@@ -21,7 +21,7 @@ Test(webhooks, a_registry_that_moves_the_tag_after_it_has_told_is_asked_again) {
                                          before + "\"}}}");
   cr_assert_eq(service.status, 201, "%s", service.body.c_str());
   base::HttpReply hook =
-      host.ask("POST", "/drover/hooks", R"({"Action":"update","Service":"web"})");
+      host.ask("POST", "/drover/webhooks", R"({"Action":"update","Service":"web"})");
   cr_assert_eq(hook.status, 201, "%s", hook.body.c_str());
 
   int lookups = 0;
@@ -30,7 +30,7 @@ Test(webhooks, a_registry_that_moves_the_tag_after_it_has_told_is_asked_again) {
     return answerOf(R"({"Descriptor":{"digest":")" + (lookups++ == 0 ? before : pushed) + "\"}}");
   };
   const std::string id(base::text(base::parseJson(hook.body), "ID"));
-  cr_assert_eq(host.ask("POST", "/drover/hooks/" + id).status, 200);
+  cr_assert_eq(host.ask("POST", "/drover/webhooks/" + id).status, 200);
   hosts.stage.until([&] { return lookups == 2; });
   hosts.stage.until([&] { return holds(host.logged(), "a new image from its registry"); });
   cr_expect(holds(host.get("/services/web"), "app:1@" + pushed));

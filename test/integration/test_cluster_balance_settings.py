@@ -115,7 +115,7 @@ def test_requests_are_logged_and_counted(cluster, tmp_path):
         wait_until(lambda: seen.add(answering(node, "near.example")) or seen >= set(answers), 10, what="served")
         seen = {ask(node, "near.example")[1] for _ in range(10)}
         assert seen == set(answers)
-    token = one.api.post("/drover/hooks", {"Action": "update"}).json()["Token"]
+    token = one.api.post("/drover/webhooks", {"Action": "update"}).json()["Token"]
     lines = tmp_path / "log"
     log = subprocess.Popen([*one.host.inside("net"), "socat", "-u", "UDP-RECV:5514", f"OPEN:{lines},creat"])
     try:

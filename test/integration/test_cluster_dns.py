@@ -73,7 +73,7 @@ def test_every_name_of_a_container_is_known_on_every_host(cluster):
                 assert look_up(asker, container, name) == [where], (asker.name, name)
         assert look_up(asker, container, "web") == sorted(addresses.values())
         assert look_up(asker, container, "nobody") == []
-        explained = asker.api.get(f"/drover/names?as={container}&name=web").json()
+        explained = asker.api.get(f"/drover/dns?as={container}&name=web").json()
         assert len(explained["Containers"]) == 3 and all(each["Answered"] for each in explained["Containers"])
 
 

@@ -37,7 +37,7 @@ def test_a_listener_hears_what_happens(lab, start_node, tmp_path):
             return sorted((event["Event"], event.get("Container", event["Node"])) for event in events())
 
         wait_until(lambda: ":9000" in one.host.run("ss", "-ltn"), what="the listener")
-        tested = one.api.post("/drover/hook")
+        tested = one.api.post("/drover/notifications/test")
         assert (tested.status, tested.json()["message"]) == (502, "hook moved failed: HTTP status 302")
         assert names() == [("test", one.name)] and "no action is needed" in events()[0]["Text"]
         run_on(one, two, "dies", "sh", "-c", "exit 3")
@@ -83,7 +83,7 @@ def test_memory_disks_certificates_and_lost_hosts_are_told_of(lab, start_node, w
     two, lost = (start_node(number, f"--hooks=exec={hook}") for number in (2, 3))
     form([one, two, lost])
 
-    assert two.api.post("/drover/hook").status == 200
+    assert two.api.post("/drover/notifications/test").status == 200
 
     def hears(text):
         wait_until(lambda: text in heard.read_text(), 30, what=lambda: f"{text} in {heard.read_text()}")

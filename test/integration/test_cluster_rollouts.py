@@ -974,16 +974,16 @@ def test_a_webhook_without_polling_deploys_a_later_image_of_the_same_commit(lab,
                        timeout=180)
             token = plugin.drover(one, "webhook", "create", "sync", "late")
             push(one, image, "second")
-            one.host.run("curl", "-sf", "-XPOST", f"http://{one.host.address}:8099/drover/hooks/{token}")
+            one.host.run("curl", "-sf", "-XPOST", f"http://{one.host.address}:8099/drover/webhooks/{token}")
             wait_until(lambda: [stack(one, "late")[each] for each in ("Revision", "State")] == [2, "deployed"], 90)
             assert run_in(one, "late_web", "cat /built") == "second"
 
             git.commit("late", {"compose.yaml": f"services: {{web: {{image: '{image}-next', init: true, "
                                                 f"command: sleep 1d, deploy: {QUICK}}}}}"})
-            one.host.run("curl", "-sf", "-XPOST", f"http://{one.host.address}:8099/drover/hooks/{token}")
+            one.host.run("curl", "-sf", "-XPOST", f"http://{one.host.address}:8099/drover/webhooks/{token}")
             wait_until(lambda: stack(one, "late")["Git"].get("Error"), 90)
             push(one, image + "-next", "third")
-            one.host.run("curl", "-sf", "-XPOST", f"http://{one.host.address}:8099/drover/hooks/{token}")
+            one.host.run("curl", "-sf", "-XPOST", f"http://{one.host.address}:8099/drover/webhooks/{token}")
             wait_until(lambda: [stack(one, "late")[each] for each in ("Revision", "State")] == [3, "deployed"], 90)
             assert run_in(one, "late_web", "cat /built") == "third"
         finally:

@@ -85,7 +85,7 @@ def test_a_webhook_syncs_a_stack(one, two, git):
     deploy(one, "site", "--git", git.url("hooked") + "#:site", "--ca", git.ca, "--poll=off")
     token = plugin.drover(one, "webhook", "create", "sync", "site")
     git.commit("hooked", site(2))
-    one.host.run("curl", "-sf", "-XPOST", f"http://{two.host.address}:8099/drover/hooks/{token}")
+    one.host.run("curl", "-sf", "-XPOST", f"http://{two.host.address}:8099/drover/webhooks/{token}")
     await_revision(one, "site", 2)
 
 

@@ -26,12 +26,12 @@ def cluster(lab, workdir, config_dir):
 def nothing_left(cluster):
     with cleaned(cluster):
         yield
-    for each in cluster[0].api.get("/drover/hooks").json():
-        assert cluster[0].api.call("DELETE", f"/drover/hooks/{each['ID']}").status == 204
+    for each in cluster[0].api.get("/drover/webhooks").json():
+        assert cluster[0].api.call("DELETE", f"/drover/webhooks/{each['ID']}").status == 204
 
 
 def create(node, **what):
-    made = node.api.post("/drover/hooks", what)
+    made = node.api.post("/drover/webhooks", what)
     assert made.status == 201, made.body
     return made.json()
 
@@ -52,7 +52,7 @@ def telling_registry(node, directory, token):
         "version": 0.1,
         "storage": {"filesystem": {"rootdirectory": str(directory / "data")}},
         "http": {"addr": address},
-        "notifications": {"endpoints": [{"name": "drover", "url": f"http://127.0.0.1:{PORT}/drover/hooks/{token}",
+        "notifications": {"endpoints": [{"name": "drover", "url": f"http://127.0.0.1:{PORT}/drover/webhooks/{token}",
                                          "timeout": "1s", "threshold": 5, "backoff": "1s"}]},
     }  # fmt: skip
     (directory / "registry.yml").write_text(json.dumps(settings))
@@ -72,41 +72,41 @@ def test_scaling_within_bounds(cluster):
     service(one, "web", replicas=2)
     up = create(one, Action="scale", Service="web", By=2, Max=5)
     down = create(two, Action="scale", Service="web", By=-4, Min=1)
-    shown = {each["ID"]: each for each in three.api.get("/drover/hooks").json()}
+    shown = {each["ID"]: each for each in three.api.get("/drover/webhooks").json()}
     assert shown[up["ID"]]["Service"] == "web" and shown[up["ID"]]["Max"] == 5 and up["Token"] not in json.dumps(shown)
     for node, hook, replicas in ((two, up, 4), (three, up, 5), (one, up, 5), (two, down, 1), (three, down, 1)):
-        assert call(node, f"/drover/hooks/{hook['Token']}") == (200, {"Services": ["web"], "Replicas": replicas})
+        assert call(node, f"/drover/webhooks/{hook['Token']}") == (200, {"Services": ["web"], "Replicas": replicas})
         assert inspect(one, "web")["Spec"]["Mode"]["Replicated"]["Replicas"] == replicas
     await_running(one, "web", 1)
     any_number = f"/drover/hooks/{create(one, Action='scale', Service='web', Max=3)['Token']}"
     for asked, replicas in ((2, 2), (9, 3), (0, 1)):
         assert call(two, any_number, f'{{"Replicas": {asked}}}')[1]["Replicas"] == replicas
     assert call(two, any_number)[0] == 400
-    assert one.api.post(f"/drover/hooks/{up['ID']}", None).json()["Replicas"] == 3
-    assert two.api.call("DELETE", f"/drover/hooks/{up['ID']}").status == 204
-    assert call(three, f"/drover/hooks/{up['Token']}")[0] == 404
+    assert one.api.post(f"/drover/webhooks/{up['ID']}", None).json()["Replicas"] == 3
+    assert two.api.call("DELETE", f"/drover/webhooks/{up['ID']}").status == 204
+    assert call(three, f"/drover/webhooks/{up['Token']}")[0] == 404
 
 
 def test_nothing_else_is_to_be_had(cluster):
     one, two, _ = cluster
     hook = create(one, Action="update")
-    for path, method in (("/info", "GET"), ("/containers/json", "GET"), ("/drover/hooks", "POST"), ("/drover/hooks/", "POST"),
-                         (f"/drover/hooks/{hook['ID']}", "POST"), (f"/drover/hooks/{hook['Token']}", "GET"),
-                         (f"/drover/hooks/{hook['Token']}x", "POST"), ("/../drover/hooks", "GET")):  # fmt: skip
+    for path, method in (("/info", "GET"), ("/containers/json", "GET"), ("/drover/webhooks", "POST"), ("/drover/webhooks/", "POST"),
+                         (f"/drover/webhooks/{hook['ID']}", "POST"), (f"/drover/webhooks/{hook['Token']}", "GET"),
+                         (f"/drover/webhooks/{hook['Token']}x", "POST"), ("/../drover/webhooks", "GET")):  # fmt: skip
         assert call(two, path, method=method)[0] == 404, path
     # What says of no image that it was pushed updates nothing.
-    assert call(two, f"/drover/hooks/{hook['Token']}", '{"zen": "Design for failure."}') == (200, {"Services": []})
+    assert call(two, f"/drover/webhooks/{hook['Token']}", '{"zen": "Design for failure."}') == (200, {"Services": []})
     for wrong in ({}, {"Action": "remove"}, {"Action": "scale", "Service": "web"}):
-        assert one.api.post("/drover/hooks", wrong).status == 400
-    assert one.api.post("/drover/hooks", {"Action": "update", "Service": "nobody"}).status == 404
-    assert one.api.call("DELETE", "/drover/hooks/nobody").status == 404
+        assert one.api.post("/drover/webhooks", wrong).status == 400
+    assert one.api.post("/drover/webhooks", {"Action": "update", "Service": "nobody"}).status == 404
+    assert one.api.call("DELETE", "/drover/webhooks/nobody").status == 404
 
 
 def test_callers_may_come_by_the_balancer(cluster):
     # It has nothing else to do here.
     token = create(cluster[0], Action="update")["Token"]
     for port in (80, 443):
-        wait_until(lambda: ask(cluster[1], "any.example", f"/drover/hooks/{token}", "--request", "POST", port=port)[0] == 200,
+        wait_until(lambda: ask(cluster[1], "any.example", f"/drover/webhooks/{token}", "--request", "POST", port=port)[0] == 200,
                    15, what=f"an answer at port {port}")  # fmt: skip
 
 
@@ -136,4 +136,4 @@ def test_a_push_updates_the_services_of_its_image(cluster, tmp_path):
         assert asked("web2") == other
         # Who names a service needs no registry's message.
         hook = create(three, Action="update", Service="web1")
-        assert call(three, f"/drover/hooks/{hook['Token']}") == (200, {"Services": ["web1"]})
+        assert call(three, f"/drover/webhooks/{hook['Token']}") == (200, {"Services": ["web1"]})

@@ -77,16 +77,9 @@ void Catalogs::addRoutes(catalog::ApiRoutes& routes) {
   routes.add<api::NewCatalog>({"POST", "/drover/catalogs", "catalog.create", catalog::Target::none,
                                "Adds a catalog from Git.", maxCatalogRequest, 201},
                               std::bind_front(&Catalogs::add, this));
-  routes.add<api::CatalogFiles>({"POST",
-                                 "/drover/catalogs/lint",
-                                 "catalog.lint",
-                                 catalog::Target::none,
-                                 "Checks every version in a catalog.",
-                                 maxLintRequest,
-                                 200,
-                                 {},
-                                 true,
-                                 catalog::UnknownMembers::reported},
+  routes.add<api::CatalogFiles>({"POST", "/drover/catalogs/lint", "catalog.lint",
+                                 catalog::Target::none, "Checks every version in a catalog.",
+                                 maxLintRequest, 200, true, catalog::UnknownMembers::reported},
                                 [this](Request request, const auto& body) {
                                   return base::offload(
                                       loop_, std::bind_front(lintCatalog, body, request.warnings));

@@ -20,8 +20,7 @@ TestEvents::TestEvents(catalog::Context& c, Runner& runner, const Watch& watch)
                 .target = catalog::Target::none,
                 .help = "Sends the event `test` from this node to every notification target and "
                         "every entry of the setting `hooks`, or from every node to the target "
-                        "with this `name`.",
-                .alias = "/drover/hook"},
+                        "with this `name`."},
                [this](const auto& request) { return send(request.query.value("name")); });
   c.routes.addForNodes("POST", nodeTestRoute, [this](const auto& request) {
     return sendFromHere(std::string(base::text(base::parseJson(request.body), "Name")));

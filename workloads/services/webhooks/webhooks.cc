@@ -82,22 +82,22 @@ std::vector<api::Webhook> Webhooks::list() const {
 void Webhooks::addRoutes(catalog::ApiRoutes& routes) {
   routes.guard(catalog::Target::webhook, std::bind_front(&Webhooks::admit, this));
   constexpr size_t maxWebhook = 64 * 1024;  // bytes
-  routes.add({"GET", "/drover/webhooks", "webhook.read", catalog::Target::viewed, "Lists webhooks.",
-              0, 200, "/drover/hooks"},
-             [this](const auto&) { return list(); });
+  routes.add(
+      {"GET", "/drover/webhooks", "webhook.read", catalog::Target::viewed, "Lists webhooks."},
+      [this](const auto&) { return list(); });
   routes.add<api::NewWebhook>(
       {"POST", "/drover/webhooks", "webhook.create", catalog::Target::inBody,
-       "Creates a webhook and returns its token once.", maxWebhook, 201, "/drover/hooks"},
+       "Creates a webhook and returns its token once.", maxWebhook, 201},
       [this](const auto& request, const auto& body) { return create(body, request.principal); });
   routes.add<api::WebhookCall>(
       {"POST", "/drover/webhooks/{id}", "webhook.run", catalog::Target::webhook,
        "Runs a webhook. The body may also be a registry's notice of a push.", maxWebhookBody, 200,
-       "/drover/hooks/{id}", true, catalog::UnknownMembers::ignored},
+       true, catalog::UnknownMembers::ignored},
       [this](const auto& request, const auto&) {
         return run(request.object, request.body, rightsOf(request.principal));
       });
   routes.add({"DELETE", "/drover/webhooks/{id}", "webhook.remove", catalog::Target::webhook,
-              "Removes a webhook.", 0, 204, "/drover/hooks/{id}"},
+              "Removes a webhook.", 0, 204},
              [this](const auto& request) { return remove(request.object); });
 }
 
