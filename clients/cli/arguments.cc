@@ -68,13 +68,11 @@ Resolved resolve(const Words& arguments) {
   for (; word != arguments.end(); ++word) {
     const std::string name = *word == "list" ? "ls" : *word;
     const std::string path = joinedPath(resolved.path, name);
-    const auto group = std::ranges::find_if(allGroups(), [&](const Group& each) {
-      return each.path == path || (!each.alias.empty() && each.alias == path);
-    });
+    const auto group = std::ranges::find(allGroups(), path, &Group::path);
     const auto command = std::ranges::find(allCommands(), path, &Command::path);
     if (group == allGroups().end() && command == allCommands().end()) break;
     if (command != allCommands().end()) resolved.command = &*command;
-    resolved.path = resolved.command ? path : std::string(group->path);
+    resolved.path = path;
   }
   resolved.rest.assign(word, arguments.end());
   return resolved;
@@ -202,9 +200,6 @@ std::string commandReference() {
     text << "\n";
   }
   text << "### Aliases\n\n| Command | Alias |\n|---|---|\n| `ls` | `list` |\n";
-  for (const Group& each : allGroups()) {
-    if (!each.alias.empty()) text << "| `" << each.path << "` | `" << each.alias << "` |\n";
-  }
   return text.str();
 }
 

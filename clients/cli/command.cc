@@ -34,11 +34,11 @@ const std::vector<Group>& allGroups() {
       {"container", "Clone and recreate containers"},
       {"credential", "Manage long-lived certificates and tokens"},
       {"cron", "Inspect and run scheduled jobs"},
-      {"dns", "Inspect service discovery", "names"},
+      {"dns", "Inspect service discovery"},
       {"env", "Manage environments, which give teams separate nodes"},
       {"invite", "Manage invitation links"},
       {"job", "Inspect and cancel long operations on volumes and backups"},
-      {"lb", "List the load balancer's routes, and change their weights", "balance"},
+      {"lb", "List the load balancer's routes, and change their weights"},
       {"member", "Manage the roles of users and groups"},
       {"network", "Inspect the overlay network"},
       {"node", "Install, add, remove and upgrade nodes"},
@@ -53,8 +53,7 @@ const std::vector<Group>& allGroups() {
       {"stack preview", "Deploy Git branches as temporary stacks"},
       {"user", "Manage users"},
       {"volume", "Snapshot, restore and move volumes"},
-      {"webhook", "Manage webhooks that scale or update services, scale pools and sync stacks",
-       "hooks"},
+      {"webhook", "Manage webhooks that scale or update services, scale pools and sync stacks"},
       {"zone", "Publish host names in external DNS"}};
   return all;
 }

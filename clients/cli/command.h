@@ -54,7 +54,6 @@ using Commands = std::vector<Command>;
 
 struct Group {
   std::string_view path, help;
-  std::string_view alias = {};
 };
 
 // Returns the command `stack rm` under this path.

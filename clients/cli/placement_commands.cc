@@ -1,4 +1,4 @@
-// explain, heal and rebalance.
+// explain, what-if and rebalance.
 
 #include <ostream>
 
@@ -64,8 +64,8 @@ int explain(Context& context) {
   return placement.candidates.empty() ? exitFailure : exitSuccess;
 }
 
-int heal(Context& context) {
-  const std::string node = context.operands.empty() ? context.value("node") : context.operands[0];
+int whatIf(Context& context) {
+  const std::string node = context.operands.empty() ? "" : context.operands[0];
   const auto forecast =
       context.client.post<api::FailoverPlan>("/drover/heal?dry-run&node=" + escaped(node));
   auto to = [](const api::Move& each) { return each.to.empty() ? "-" : each.to; };
@@ -74,8 +74,7 @@ int heal(Context& context) {
              {"FROM", &api::Move::from},
              {"TO", to},
              {"REASON", &api::Move::reason, 90}});
-  if (!context.has("dry-run"))
-    context.err << "Nothing was moved: failover starts by itself when a node is lost.\n";
+  context.err << "Nothing was moved: failover starts by itself when a node is lost.\n";
   return exitSuccess;
 }
 
@@ -150,11 +149,7 @@ Commands placementCommands() {
            {formatOption},
            explain},
           {"what-if", "[NODE]", "Show where containers would go if their node failed",
-           listOptions(), heal},
-          {"heal", "", "The earlier name of what-if",
-           listOptions({{"--dry-run", "", "Change nothing; this is always the case"},
-                        {"--node", "NODE", "Show only the containers of this node"}}),
-           heal},
+           listOptions(), whatIf},
           {"rebalance", "", "Move containers labeled io.drover.rebalance=true to less loaded nodes",
            listOptions(
                {{"-a,--all", "", "Also move containers without the label, after a confirmation"},

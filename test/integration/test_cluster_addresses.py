@@ -162,7 +162,7 @@ def test_containers_fail_over_from_a_node_whose_address_another_one_has_taken(th
     one.docker("run", "-d", "--init", "--name=web", "--label=io.drover.reschedule=on-node-failure",
                f"--label=io.drover.constraint.soft=node.name=={dead.name}", "busybox", "sleep", "1d")  # fmt: skip
     for each in (one, two):
-        wait_until(lambda: plugin.rows(each, "heal")[0]["To"], what="it can fail over")  # noqa: B023
+        wait_until(lambda: plugin.rows(each, "what-if")[0]["To"], what="it can fail over")  # noqa: B023
     dead.stop()  # its host still responds, so nothing fails over yet
     wait_until(lambda: status(one, dead)["State"] == "down", 30, what="it is down")
     renumber(dead, 59)

@@ -145,7 +145,7 @@ def test_dns_lookup(one, two):
     run_on(one, two, "db", HostConfig={"NetworkMode": "app"})
     address = one.docker("inspect", "-f", "{{.NetworkSettings.Networks.app.IPAddress}}", "db")
     wait_until(lambda: drover(one, "dns", "lookup", "db", "-q", status=None) == address)
-    assert "returned" in drover(one, "names", "lookup", "db", "--from", "db")
+    assert "returned" in drover(one, "dns", "lookup", "db", "--from", "db")
     assert "no container has the name" in error(one, "dns", "lookup", "nothing")
 
 
@@ -155,7 +155,7 @@ def test_routes_weights_and_container_clones(one, two):
     assert one.containers()["new"][0] == new
     assert rows(one, "lb", "weight", "old=0", "new=5") == [{"old": 0, "new": 5}]
     wait_until(lambda: "new=5" in drover(one, "lb", "ls"))
-    assert drover(one, "balance", "ls", "-q") == "shop"
+    assert drover(one, "lb", "ls", "-q") == "shop"
     wait_until(lambda: ask(one.host, "-HHost:shop.example http://127.0.0.1", 3) == ["new"] * 3)
     assert drover(one, "lb", "weight", "old=default", "new=default").split() == ["NAME", "WEIGHT"]
     drover(one, "container", "clone", "old", "idle", "--no-start", "--image", "busybox:latest")
@@ -197,7 +197,7 @@ def test_webhooks(one):
     short = table.splitlines()[1].split()[0]
     assert drover(one, "webhook", "run", short) == "web scaled to 2"
     await_running(one, "web", 2)
-    exact = rows(one, "hooks", "create", "scale", "web", "--max", "5")[0]["ID"]
+    exact = rows(one, "webhook", "create", "scale", "web", "--max", "5")[0]["ID"]
     assert drover(one, "webhook", "run", exact, "--replicas", "1") == "web scaled to 1"
     drover(one, "webhook", "rm", "-f", *drover(one, "webhook", "ls", "-q").split())
     assert "no such webhook" in error(one, "webhook", "run", short)
@@ -225,8 +225,8 @@ def test_heal_and_rebalance(one, two, third):
                    "-l", "io.drover.reschedule=on-node-failure", "busybox", "sleep", "1d")
     for node in (two, third):
         one.docker("node", "update", "--availability", "active", node.name)
-    assert drover(one, "heal", "--dry-run", "--node", one.name).count("web-") == 3
-    assert not rows(one, "heal", "--node", two.name) and not rows(one, "what-if", two.name)
+    assert drover(one, "what-if", one.name).count("web-") == 3
+    assert not rows(one, "what-if", two.name)
     assert drover(one, "what-if", one.name, "--format", "{{.From}}").split() == [one.name] * 3
     assert drover(one, "rebalance").count("web-") == 2
 
