@@ -65,9 +65,7 @@ std::vector<std::string> ProjectSearch::next(const Files& read) {
     noteEnvFile(envFileText(read, path), isRaw);
   variables_.erase("");
   // Bind mounts come last, because they are optional and must not use up the limits.
-  for (const std::string& each : binds_) {
-    if (!add(each)) tooLarge_.push_back(each);
-  }
+  for (const std::string& each : binds_) add(each);
   return std::exchange(unread_, {});
 }
 

@@ -61,8 +61,6 @@ class ProjectSearch {
   }
   // The sources of all relative bind mounts, whether or not they exist.
   const std::vector<std::string>& binds() const { return binds_; }
-  // The sources of bind mounts that were left out, because they exceed the limits.
-  const std::vector<std::string>& tooLarge() const { return tooLarge_; }
   // What Compose will ignore without a word.
   const std::set<std::string>& warnings() const { return warnings_; }
 
@@ -115,7 +113,7 @@ class ProjectSearch {
   std::set<std::tuple<std::string, std::string, size_t>> visited_;  // the members of documents
   std::set<std::string> found_, paths_, variables_, knownBinds_, warnings_;
   std::set<std::string> secretsOfBuilds_, secretsOfTasks_;
-  std::vector<std::string> documents_, binds_, unread_, tooLarge_;
+  std::vector<std::string> documents_, binds_, unread_;
   size_t bytes_ = 0, scannedBytes_ = 0;
 };
 

@@ -55,20 +55,19 @@ struct Backend {
   std::optional<Text> name;
   uint64_t weight = 0;
   bool isStopping = false;
-  std::optional<Text> state, reason;
+  Text state, reason;
   void fields(Fields& f) {
     f("Id", id)("Name", name)("Weight", weight)("Stopping", isStopping);
     f("State", state).oneOf("serving standby stopping starting unreachable")("Reason", reason);
   }
 };
 
-// A node of an earlier release reports none of the optional members.
 struct Route {
   Text name, rule, service, error;
   int64_t priority = 0;
   Texts entries;
-  std::optional<Text> state, reason;
-  std::optional<bool> isWanted;
+  Text state, reason;
+  bool isWanted = false;
   std::vector<Backend> servers;
   Texts urls = {};
   void fields(Fields& f) {

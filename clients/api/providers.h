@@ -105,8 +105,7 @@ struct Pool : ProviderAccount {
   Text id, createdAt, name, cooldown, state, message;
   TextMap labels;
   uint64_t min = 0, max = 0, cpu = 0, nodeNanoCpus = 0, nodeMemory = 0, size = 0, ready = 0;
-  bool isPaused = false;
-  std::optional<bool> isBlocked;
+  bool isPaused = false, isBlocked = false;
   InstallOptions install;
   std::vector<PoolInstance> instances;
   std::vector<PoolDecision> decisions;

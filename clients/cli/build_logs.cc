@@ -31,7 +31,7 @@ BuildWatch::BuildWatch(Context& context, const std::string& stack)
   try {
     for (const api::Build& each : printer_.list()) ended_.insert(each.id);
   } catch (const ApiError&) {
-    // The stack is new, or the server is of an earlier release.
+    // The stack is new.
   }
   thread_ = std::thread([this] {
     constexpr std::chrono::milliseconds step(20);

@@ -80,7 +80,7 @@ std::string Client::whyNoSuchRoute() {
   // droverd rejects both requests at once. It has the first route only in a cluster.
   if (hasRoute("/drover/why")) return "Error response from daemon: page not found";
   if (!hasRoute("/drover/doctor?node=-"))
-    return "the Docker context points to a plain Docker Engine, or to an older droverd. To use "
+    return "the Docker context points to a plain Docker Engine. To use "
            "drover on this host, run:\n"
            "  docker context create drover --docker host=unix:///run/drover/docker.sock\n"
            "  docker context use drover";

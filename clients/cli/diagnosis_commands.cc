@@ -30,13 +30,7 @@ void writeBundle(Context& context, const Json& report) {
 rapidjson::Document doctorReport(Context& context) {
   const std::string target = "/drover/doctor?node=" + escaped(context.value("node"));
   if (context.has("no-containers")) return context.client.get(target);
-  // An earlier droverd has only GET, which also explains any error.
-  const Response response = context.client.send({"POST", target});
-  if (response.head.status() == 200) return base::parseJson(response.body);
-  rapidjson::Document report = context.client.get(target);
-  context.err << "Warning: container traffic was not tested: "
-              << printable(docker::errorMessage(response.body)) << "\n";
-  return report;
+  return context.client.post(target);
 }
 
 int doctor(Context& context) {

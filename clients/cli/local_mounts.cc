@@ -59,24 +59,17 @@ class LocalMounts {
     return hash;
   }
 
-  // Returns false if the server does not have the route.
-  bool send(Context& context, const std::string& stack, const Words& hashes) const {
+  void send(Context& context, const std::string& stack, const Words& hashes) const {
     Request request{"POST", stackPath(stack) + "/objects?"};
     for (const std::string& each : hashes) request.target += "listing=" + each + "&";
-    const Response first = context.client.send(request);
-    // An earlier release forbids a member any route that it does not know.
-    if (first.head.status() == 404 || first.head.status() == 403) return false;
     const auto ask = [&] { return context.client.call<api::MissingObjects>(request).missing; };
-    Words missing = first.head.status() == 200
-                        ? base::decodeJson<api::MissingObjects>(base::parseJson(first.body)).missing
-                        : ask();
-    if (missing.empty()) return true;
+    Words missing = ask();
+    if (missing.empty()) return;
     const Progress progress(context, "Sending the mounted files");
     for (std::set<std::string> sent; !missing.empty();) {
       request.body = packOf(missing, sent);
       missing = ask();
     }
-    return true;
   }
 
  private:
@@ -151,9 +144,9 @@ bool isExcluded(const std::string& path, const Words& excluded) {
                              [&](auto& each) { return docker::pathBelow(path, each).has_value(); });
 }
 
-bool addLocalMounts(Context& context, const std::string& stack, const std::string& directory,
+void addLocalMounts(Context& context, const std::string& stack, const std::string& directory,
                     const std::vector<std::string>& paths, api::Deploy& deploy) {
-  if (paths.empty()) return true;
+  if (paths.empty()) return;
   LocalMounts mounts(excludedPaths(context));
   std::map<std::string, std::string> listings, errors;
   Words hashes;
@@ -173,11 +166,10 @@ bool addLocalMounts(Context& context, const std::string& stack, const std::strin
   do {
     const auto end =
         hashes.begin() + std::min<std::ptrdiff_t>(std::ssize(hashes), listingsPerRequest);
-    if (!mounts.send(context, stack, Words(hashes.begin(), end))) return false;
+    mounts.send(context, stack, Words(hashes.begin(), end));
     hashes.erase(hashes.begin(), end);
   } while (!hashes.empty());
   deploy.mounts = {directory, std::move(listings), std::move(errors)};
-  return true;
 }
 
 }  // namespace cli

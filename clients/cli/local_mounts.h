@@ -17,9 +17,8 @@ bool isExcluded(const std::string& path, const Words& excluded);
 
 // Sends the files, and sets the mounts of `deploy`. `directory` is the project's, and `paths` are
 // those that its Compose files mount; all are absolute. No other file is read, whatever the server
-// asks for. Returns false, and sets nothing, if the server is of a release that cannot receive
-// them.
-bool addLocalMounts(Context& context, const std::string& stack, const std::string& directory,
+// asks for.
+void addLocalMounts(Context& context, const std::string& stack, const std::string& directory,
                     const std::vector<std::string>& paths, api::Deploy& deploy);
 
 }  // namespace cli

@@ -22,10 +22,8 @@ struct DrainProgress {
 
 DrainProgress drainProgress(const Json& node) {
   const std::string message = textOf(base::child(node, "Status"), "Message");
-  if (const Json* drain = base::member(base::child(node, "Drover"), "Drain"))
-    return {base::number(*drain, "Moving") > 0, base::number(*drain, "Staying") > 0, message};
-  // Earlier releases have only the message, and their wording cannot change.
-  return {message.contains("to be moved"), message.contains("containers stay"), message};
+  const Json& drain = base::child(base::child(node, "Drover"), "Drain");
+  return {base::number(drain, "Moving") > 0, base::number(drain, "Staying") > 0, message};
 }
 
 DrainProgress drain(Context& context, const NodeEntry& node) {

@@ -30,7 +30,7 @@ void checkQuorumWithout(const NodeEntry& node, const std::vector<NodeEntry>& nod
                              " is down; restore or remove it first");
 }
 
-// The leader goes last, so that leadership moves once. An older droverd does not name it.
+// The leader goes last, so that leadership moves once.
 std::vector<NodeEntry> upgradeOrder(Context& context) {
   const std::vector<NodeEntry> nodes = listNodes(context.client, context.value("user"));
   std::vector<NodeEntry> chosen = context.operands.empty() ? nodes : std::vector<NodeEntry>();

@@ -86,19 +86,6 @@ void printMoves(Context& context, const std::vector<Item<api::Move>>& moves) {
              {"REASON", &api::Move::reason, 90}});
 }
 
-// Every rebalance begins with a dry run, because an older server would ignore the query of the
-// rebalance itself and move containers without the label.
-Reply<api::RebalancePlan> planRebalance(Context& context, const std::string& target) {
-  try {
-    return context.client.get<api::RebalancePlan>(target);
-  } catch (const ApiError& error) {
-    if (error.status != 404) throw;
-    throw std::runtime_error(
-        "cannot rebalance: the server is not in a cluster, or runs an older droverd that would "
-        "move containers without the label; check \"docker info\", and upgrade the node");
-  }
-}
-
 // Asks before containers without the label move. Returns the IDs of the planned containers.
 Words confirmedContainers(Context& context, std::span<const api::Move> planned) {
   Words ids;
@@ -118,7 +105,7 @@ Words confirmedContainers(Context& context, std::span<const api::Move> planned) 
 
 int rebalance(Context& context) {
   std::string target = context.has("all") ? "/drover/rebalance?all=1" : "/drover/rebalance";
-  const auto plan = planRebalance(context, target);
+  const auto plan = context.client.get<api::RebalancePlan>(target);
   for (const api::PinnedContainer& each : plan.skipped)
     context.err << printable(each.name + " stays on " + each.node + ": " + each.reason) << "\n";
   if (plan.planned.empty() && !context.has("all"))

@@ -150,9 +150,7 @@ std::string poolProgress(Client& client, const std::string& name) {
     if (pool.name != name && pool.id != name) continue;
     const std::string state = pool.state, message = pool.message;
     if (state == "ready") return {};
-    // Earlier releases have only the message, and their wording cannot change.
-    const bool isBlocked = pool.isBlocked.value_or(message.starts_with("cannot remove"));
-    if (state == "failing" || state == "paused" || isBlocked)
+    if (state == "failing" || state == "paused" || pool.isBlocked)
       throw std::runtime_error("pool " + name + (message.empty() ? " is paused" : ": " + message));
     const bool shrinks = pool.instances.size() > pool.size;
     Words steps{shrinks ? "scaling in to " + cellText(pool.size)

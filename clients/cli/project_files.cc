@@ -110,13 +110,8 @@ std::optional<LocalProject> addLocalProject(Context& context, docker::Variables 
   for (const std::string& each : search.binds()) mounted.push_back("/" + each);
   for (const std::string& each : context.values("include"))
     mounted.push_back("/" + docker::resolvePath("", projectPath(each)).value_or(""));
-  const bool areMountsSent =
-      addLocalMounts(context, context.operands[0], "/" + docker::directoryOf(composeFiles.front()),
-                     mounted, deploy);
-  if (!areMountsSent && !search.tooLarge().empty())
-    throw std::runtime_error("/" + search.tooLarge().front() +
-                             " is unreadable or exceeds 512 KiB in 256 files, which is all that "
-                             "this release of droverd can mount; upgrade the cluster");
+  addLocalMounts(context, context.operands[0], "/" + docker::directoryOf(composeFiles.front()),
+                 mounted, deploy);
   std::string root = docker::directoryOf(composeFiles.front());
   for (const auto& each : files) {
     while (!docker::isWithin(each.first, root)) root = docker::directoryOf(root);

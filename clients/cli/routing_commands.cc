@@ -16,15 +16,9 @@ std::string backendsOf(const api::Route& route) {
     const std::string weight = cellText(each.weight);
     backends.push_back(cellText(each.name) + (weight == "1" ? "" : "=" + weight) +
                        (each.isStopping ? " (stopping)" : "") +
-                       (cellText(each.state) == "unreachable" ? " (unreachable)" : ""));
+                       (each.state == "unreachable" ? " (unreachable)" : ""));
   }
   return joined(backends);
-}
-
-// Earlier versions of droverd report only errors of the configuration.
-std::string errorOf(const api::Route& route) {
-  const std::string reason = cellText(route.reason);
-  return reason.empty() ? route.error : reason;
 }
 
 int listRoutes(Context& context) {
@@ -35,7 +29,7 @@ int listRoutes(Context& context) {
              {"ENTRYPOINTS", &api::Route::entries},
              {"BACKENDS", backendsOf},
              {"STATE", &api::Route::state},
-             {"ERROR", errorOf}});
+             {"ERROR", &api::Route::reason}});
   printWarnings(context, report.errors);
   return exitSuccess;
 }

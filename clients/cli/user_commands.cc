@@ -104,7 +104,7 @@ std::string remainingGrants(Context& context) {
               grantTable(grants) + "To end it, run: docker drover user grants --revoke " +
               printable(name) + "\n";
     } catch (const ApiError& error) {
-      // The change itself reports an unknown user, and earlier releases lack the route.
+      // The change itself reports an unknown user, or a caller who is not an admin.
       if (error.status != 404 && error.status != 403)
         text += "WARNING: cannot list what " + printable(user) +
                 " has granted: " + printable(error.what()) + "\n";

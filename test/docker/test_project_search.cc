@@ -69,7 +69,6 @@ Test(project_search, only_files_that_are_referred_to_are_found) {
              NameSet{"app/.env/bin/python", "app/data/large", "app/named/x"}));
   const docker::ProjectSearch search = docker::searchFiles(all, optionsWithShell({}));
   cr_expect((search.binds() == PathList{"app/conf", "app/data", "app/pwd"}));
-  cr_expect(search.tooLarge() == PathList{"app/data"});
   cr_expect((search.variables() == NameSet{"COMPOSE_PROFILES", "IMAGE", "PASSED", "PWD"}));
 }
 

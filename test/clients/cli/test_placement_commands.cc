@@ -31,10 +31,3 @@ Test(placement_commands, a_confirmation_covers_only_the_listed_containers) {
   const test::ScriptedCommand run({"rebalance", "--all"}, rebalanceReplies(), "y\n");
   cr_expect_eq(run.requests.back(), "POST /drover/rebalance?all=1&containers=1a ");
 }
-
-Test(placement_commands, a_server_without_dry_runs_is_not_asked_to_move_anything) {
-  const test::ScriptedCommand run({"rebalance"},
-                                  {test::jsonReply("{}", 404), test::jsonReply("{}")});
-  cr_expect_eq(run.requests.size(), 1);
-  cr_expect(test::holds(run.error, "older droverd"));
-}

@@ -9,14 +9,13 @@ import type { Container, Info, Service, Texts } from "./types";
 
 /** It includes the routes of stopped workloads, but not a removed route that only an ended task still has. */
 function clusterUrls(services: Service[] = [], containers: Container[] = [], balancer?: Balancer): string[] {
-  const routes = balancer?.Routes.filter((each) => each.Wanted !== false) ?? [];
+  const routes = balancer?.Routes.filter((each) => each.Wanted) ?? [];
   const stopped = containers.filter((each) => each.State !== "running" && !each.Labels[serviceLabel]);
   const labels = [
     ...services.map(({ Spec }) => ({ ...Spec.Labels, ...Spec.TaskTemplate.ContainerSpec.Labels })),
     ...stopped.map((each) => each.Labels),
   ];
-  // A node of an earlier release sends no URLs.
-  return [...routes.flatMap((each) => each.URLs ?? []), ...labels.flatMap(declaredUrls)];
+  return [...routes.flatMap((each) => each.URLs), ...labels.flatMap(declaredUrls)];
 }
 
 export function useClusterUrls(): string[] {

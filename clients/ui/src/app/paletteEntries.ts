@@ -135,7 +135,7 @@ export function usePaletteEntries(): Entry[] {
       ...(networks ?? []).flatMap((each) => entriesOf("Network", each.Name, each.Id)),
       ...(routes?.Routes ?? []).flatMap((each) => entriesOf("Route", each.Name, each.Name)),
       ...(routes?.Routes ?? []).flatMap((each) =>
-        (each.URLs ?? []).flatMap((url) => entriesOf("Route", url, each.Name)),
+        each.URLs.flatMap((url) => entriesOf("Route", url, each.Name)),
       ),
     ],
     [isClustered, containers, services, nodes, stacks, volumes, networks, routes],

@@ -33,9 +33,8 @@ export function Links({ containers }: { containers: Container[] }): ReactNode {
   }).data;
   const stateOf = (url: string, route: State) =>
     (route.tone === "ok" && certificateState(url, certificates)) || route;
-  // A node of an earlier release sends no URLs.
   const states = new Map(
-    routes.flatMap((route) => (route.URLs ?? []).map((url) => [url, stateOf(url, routeState(route))])),
+    routes.flatMap((route) => route.URLs.map((url) => [url, stateOf(url, routeState(route))])),
   );
   if (states.size === 0) return null;
   const failedOrder = (url: string) =>

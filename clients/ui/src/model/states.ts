@@ -121,17 +121,14 @@ export function routeId({ Name, State }: Route): string {
   return State === "invalid" ? `${Name} (labels)` : Name;
 }
 
-export function routeState({ State, Wanted, Error, Servers }: Route): State {
+export function routeState({ State, Wanted }: Route): State {
   if (State === "invalid") return { tone: "bad", text: "Invalid labels" };
-  if (State === "unavailable") return { tone: Wanted === false ? "off" : "bad", text: "Unavailable" };
+  if (State === "unavailable") return { tone: Wanted ? "bad" : "off", text: "Unavailable" };
   if (State === "degraded") return { tone: "warn", text: "Degraded" };
-  if (Error) return { tone: "bad", text: sentence(Error) };
-  return Servers.length === 0 && !State
-    ? { tone: "warn", text: "No backend" }
-    : { tone: "ok", text: "Active" };
+  return { tone: "ok", text: "Active" };
 }
 
-export function backendState({ Stopping, State = Stopping ? "stopping" : "serving" }: Backend): State {
+export function backendState({ State }: Backend): State {
   const tone = (
     { serving: "ok", starting: "warn", unreachable: "bad", standby: "off", stopping: "off" } as const
   )[State];

@@ -73,7 +73,7 @@ function RouteList(): ReactElement {
                 title: "HTTPS",
                 width: 70,
                 value: (row) =>
-                  row.URLs?.[0] ? (row.URLs[0].startsWith("https:") ? "Yes" : "No") : undefined,
+                  row.URLs[0] ? (row.URLs[0].startsWith("https:") ? "Yes" : "No") : undefined,
               },
               { title: "Backends", width: 92, isNumeric: true, value: (row) => row.Servers.length },
               measured("Requests", rate),
