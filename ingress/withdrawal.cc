@@ -28,6 +28,7 @@ base::milliseconds drainOf(const catalog::ContainerFacts& container) {
   // On its host's network its clients could not be told from others.
   if (container.isOnHostNetwork || container.state != "running") return {};
   const std::string* drain = catalog::findLabel(container.labels, "io.drover.drain-timeout");
+  // An existing container can have the earlier key; see labels/stored_labels.h.
   if (!drain) drain = catalog::findLabel(container.labels, "io.drover.drain");
   bool isTask = catalog::findLabel(container.labels, overlay::serviceLabel) != nullptr;
   base::milliseconds usual = isTask ? drainOfTasks : drainOfOthers;

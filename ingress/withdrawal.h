@@ -3,7 +3,7 @@
 // Before a container of this host is stopped nobody is to begin to ask for it: all nodes leave it
 // out of its names and of the ports that it shares, as long as there are others, and only then its
 // engine is told. So who is left takes over without a refused connection. Those who are connected
-// already are waited for, as long as io.drover.drain says.
+// already are waited for, as long as io.drover.drain-timeout says.
 
 #include <functional>
 #include <memory>

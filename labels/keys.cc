@@ -9,6 +9,7 @@
 #include "labels/node_labels.h"
 #include "labels/object_keys.h"
 #include "labels/rancher_labels.h"
+#include "labels/stored_labels.h"
 #include "labels/swarm_labels.h"
 #include "labels/text.h"
 #include "labels/update_labels.h"
@@ -387,8 +388,6 @@ constexpr Key keyTable[] = {
      "go to other containers. Default: 2s for service tasks, 10s for other containers, and 0s "
      "for unhealthy ones.",
      drover::readDrain},
-    {drover, containerLabel, "io.drover.drain", Target::none, duration,
-     "Alias of `io.drover.drain-timeout`.", drover::readDrain},
     {drover, containerLabel, "io.drover.on.died", Target::setting, hookAction,
      "The hook (setting `hooks`) to notify when this container dies, instead of the hooks that "
      "subscribe to the event. Any other value is passed on to those hooks.",
@@ -602,6 +601,7 @@ std::span<const Key> keys() {
 }
 
 const Key* findKey(std::string_view name, Where where) {
+  name = currentKey(name);
   for (const Key& key : keyTable) {
     if (key.where != where) continue;
     bool hasMore = key.name.ends_with(':') || key.name.ends_with('.');

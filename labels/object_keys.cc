@@ -1,12 +1,13 @@
 #include "labels/object_keys.h"
 
+#include "labels/stored_labels.h"
+
 namespace labels {
 namespace {
 
 constexpr ObjectKey objectKeyTable[] = {
     {"io.drover.route-to", Target::service, "service",
-     "`CLONE` or `CLONE=10%`: sends all or a share of the service's new connections to its clone.",
-     "io.drover.answered-by"},
+     "`CLONE` or `CLONE=10%`: sends all or a share of the service's new connections to its clone."},
     {"io.drover.clone-of", Target::original, "service",
      "The name of the original service. `docker drover service clone` sets it."},
     {"io.drover.rebalance.after", Target::none, "service",
@@ -22,8 +23,7 @@ constexpr ObjectKey objectKeyTable[] = {
      "A duration. An update counts as failed if it makes no progress for this long."},
     {"io.drover.update.keep", Target::none, "service",
      "A duration. Containers that an update has stopped are kept for this long, and a rollback "
-     "restarts them.",
-     "io.drover.upgrade.keep"},
+     "restarts them."},
     {"io.drover.lock", Target::none, "service, volume",
      "With `true`, removal is rejected, and prune skips the object."},
     {"io.drover.system", Target::none, "service",
@@ -67,8 +67,9 @@ std::span<const ObjectKey> objectKeys() {
 
 const ObjectKey* findObjectKey(std::string_view name) {
   if (name.ends_with('*')) return nullptr;  // such a row stands for rows of labels/keys.h
+  name = currentKey(name);
   for (const ObjectKey& key : objectKeyTable) {
-    if (name == key.name || (key.alias && name == key.alias)) return &key;
+    if (name == key.name) return &key;
   }
   return nullptr;
 }

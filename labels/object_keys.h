@@ -13,11 +13,11 @@ namespace labels {
 struct ObjectKey {
   const char* name = nullptr;
   Target target = Target::undeclared;
-  const char *object = nullptr, *help = nullptr, *alias = nullptr;
+  const char *object = nullptr, *help = nullptr;
 };
 
 std::span<const ObjectKey> objectKeys();
-// Returns the row with this name or alias, or nullptr.
+// Returns the row with this name, or nullptr.
 const ObjectKey* findObjectKey(std::string_view name);
 
 }  // namespace labels

@@ -22,7 +22,6 @@ constexpr auto keysOfPreviews = std::to_array<std::string_view>({"com.docker.swa
                                                                  "io.drover.constraint",
                                                                  "io.drover.data-files",
                                                                  "io.drover.depends-on",
-                                                                 "io.drover.drain",
                                                                  "io.drover.drain-timeout",
                                                                  "io.drover.files",
                                                                  "io.drover.health",

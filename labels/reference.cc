@@ -85,8 +85,7 @@ std::string reference() {
   }
   text += "### Labels of other objects\n\n| Key | Object | Meaning |\n|---|---|---|\n";
   for (const ObjectKey& key : objectKeys())
-    text += std::string("| `") + key.name + "` | " + key.object + " | " + key.help +
-            (key.alias ? std::string(" Alias: `") + key.alias + "`." : "") + " |\n";
+    text += std::string("| `") + key.name + "` | " + key.object + " | " + key.help + " |\n";
   text += "\n### Load balancing\n\n| Key | Meaning |\n|---|---|\n" + balanceLabelRows();
   for (const auto& [key, help] : routeKeys)
     text += std::string("| `") + key + "` | " + help + " |\n";

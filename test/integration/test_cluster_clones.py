@@ -78,7 +78,7 @@ def test_a_clone_takes_over_and_gives_back(cluster, note):
     assert inspect(one, "web-2")["Spec"]["TaskTemplate"]["ContainerSpec"]["Image"].startswith("busybox")
 
     with Load(three) as load:
-        for label, version in (("--label-add=io.drover.answered-by=web-2", "2"), ("--label-rm=io.drover.answered-by", "1")):
+        for label, version in (("--label-add=io.drover.route-to=web-2", "2"), ("--label-rm=io.drover.route-to", "1")):
             began = time.monotonic()
             two.docker("service", "update", "--detach", label, "web")
             wait_until(lambda: all(answers(node) == {version} for node in cluster), 10, what=f"version {version}")
@@ -96,7 +96,7 @@ def test_a_clone_gets_a_part_of_what_comes(cluster, note):
                                                 "Mode": {"Replicated": {"Replicas": 1}}}).status == 201  # fmt: skip
     await_running(one, "web", 3)
     await_running(one, "web-clone", 1)
-    two.docker("service", "update", "--detach", "--label-add=io.drover.answered-by=web-clone=20%", "web")
+    two.docker("service", "update", "--detach", "--label-add=io.drover.route-to=web-clone=20%", "web")
     ways = {"port": lambda: ask(three.host, "http://127.0.0.1:8094/", 200),
             "balancer": lambda: [ask_balancer(three, "web.example")[1] for _ in range(200)]}  # fmt: skip
     for name, way in ways.items():
@@ -110,7 +110,7 @@ def test_who_cannot_answer_is_refused(cluster):
     one, two, _ = cluster
     service(one, "web")
     service(two, "other")
-    label = "--label-add=io.drover.answered-by="
+    label = "--label-add=io.drover.route-to="
     refused = one.cli("service", "update", "--detach", f"{label}other", "web")
     assert refused.returncode != 0 and b"has no label io.drover.clone-of=web" in refused.stderr
     assert one.api.post("/services/web/clone", {}).status == 201

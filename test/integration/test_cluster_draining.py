@@ -251,7 +251,7 @@ def test_a_stop_waits_for_the_clients_that_there_are(three):
             time.sleep(2)
             assert runs(), command
         wait_until(lambda: not stopping.is_alive() and not runs(), 5, what=f"{command} after the last client")
-    with connect("--label=io.drover.drain=1s"):
+    with connect("--label=io.drover.drain-timeout=1s"):
         began = time.monotonic()
         two.docker("stop", "web")
         assert 1 <= time.monotonic() - began < 9

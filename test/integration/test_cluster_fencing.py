@@ -29,7 +29,7 @@ def test_a_host_that_is_cut_off_stops_them_before_others_run(start_node, note):
         assert created.status == 201 and one.api.post(f"/containers/{name}/start").status == 204
         assert running(lost, name)
     # Its client does not hold the fence up.
-    one.docker("run", "-d", "--init", "--name", "busy", "-p", "8080:80", "--label=io.drover.drain=1m",
+    one.docker("run", "-d", "--init", "--name", "busy", "-p", "8080:80", "--label=io.drover.drain-timeout=1m",
                *(f"--label={key}={value}" for key, value in FENCED.items()), "busybox", "sh", "-c",
                "httpd; while true; do sleep 1d | nc localhost 80; done")  # fmt: skip
     webs.append("busy")

@@ -191,7 +191,7 @@ Test(drover_labels, empty_values_ask_for_nothing) {
   }
 }
 
-Test(drover_labels, the_drain_timeout_is_read_under_either_name) {
+Test(drover_labels, the_drain_timeout_of_an_existing_container_is_read_under_its_earlier_key) {
   for (const char* key : {"io.drover.drain-timeout", "io.drover.drain"})
     cr_expect(asking({{key, "3s"}}).drain == std::chrono::seconds(3), "%s", key);
 }

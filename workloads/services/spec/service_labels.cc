@@ -13,6 +13,7 @@
 #include "labels/protected_label.h"
 #include "labels/routes.h"
 #include "labels/storage_policy.h"
+#include "labels/stored_labels.h"
 #include "workloads/services/spec/scheduled_jobs.h"
 #include "workloads/services/spec/spec.h"
 
@@ -25,9 +26,8 @@ constexpr std::string_view droverPrefix = "io.drover.", routePrefix = "io.drover
 
 // validate() checks the values of these.
 constexpr auto serviceOnlyKeys = std::to_array<std::string_view>(
-    {"io.drover.route-to", "io.drover.answered-by", "io.drover.rebalance.after",
-     "io.drover.scale.min", "io.drover.stopped", "io.drover.template", "io.drover.update.deadline",
-     "io.drover.update.keep", "io.drover.upgrade.keep"});
+    {"io.drover.route-to", "io.drover.rebalance.after", "io.drover.scale.min", "io.drover.stopped",
+     "io.drover.template", "io.drover.update.deadline", "io.drover.update.keep"});
 // Container labels that also have an effect on a service.
 constexpr auto sharedKeys = std::to_array<std::string_view>(
     {"io.drover.clone-of", "io.drover.depends-on", "io.drover.external-dns", "io.drover.lock",
@@ -42,6 +42,7 @@ bool isContainerKey(const std::string& key) {
 }
 
 std::string serviceLabelError(const std::string& key, const std::string& value) {
+  if (std::string error = labels::renamedLabelError(key); !error.empty()) return error;
   if (std::ranges::contains(sharedKeys, key)) {
     const labels::Decoded decoded = labels::decode(labels::Labels{{key, value}});
     return decoded.problem ? decoded.problem->message() : std::string();
@@ -95,6 +96,8 @@ std::vector<std::string> labelErrors(const ServiceSpec& spec) {
   std::vector<std::string> errors = routeLabelErrors(spec);
   errors.push_back(labels::protectedLabelError(spec.json));
   errors.push_back(cronError(spec));
+  for (const auto& each : taskLabelsOf(spec))
+    errors.push_back(labels::renamedLabelError(each.first));
   for (const auto& [key, value] : base::textMap(spec.json, "Labels")) {
     errors.push_back(serviceLabelError(key, value));
     if (labels::isNetworkPolicyLabel(key) && taskLabelsOf(spec)[key] != value)

@@ -8,6 +8,7 @@
 #include "labels/protection_labels.h"
 #include "labels/quantity.h"
 #include "labels/routes.h"
+#include "labels/stored_labels.h"
 #include "labels/text.h"
 #include "workloads/services/spec/constraint.h"
 #include "workloads/services/spec/predefined_networks.h"
@@ -22,8 +23,14 @@ using base::member;
 using base::text;
 using rapidjson::Value;
 
-std::string_view textOrAlias(const Value& labels, const char* key, const char* alias) {
-  return text(labels, member(labels, key) ? key : alias);
+// A stored spec can have the label under an earlier key. The current key takes precedence.
+std::string_view labelText(const Value& given, const char* key) {
+  if (member(given, key)) return text(given, key);
+  for (const auto& each : given.GetObject()) {
+    if (labels::currentKey(base::asText(each.name)) == key)
+      return text(given, each.name.GetString());
+  }
+  return {};
 }
 
 nanoseconds least0(int64_t count) {
@@ -151,8 +158,7 @@ Spec readSpec(const ServiceSpec& document) {
   spec.watch = labels::parseDuration(text(given, "io.drover.image.watch")).value_or(spec.watch);
   spec.canaries = labels::parseCount(text(given, "io.drover.update.canary")).value_or(0);
   spec.autoscale = readAutoscale(text(given, "io.drover.autoscale"));
-  spec.keepsOld =
-      labels::parseDuration(textOrAlias(own, "io.drover.update.keep", "io.drover.upgrade.keep"));
+  spec.keepsOld = labels::parseDuration(labelText(own, "io.drover.update.keep"));
   spec.progressDeadline = labels::parseDuration(text(given, "io.drover.update.deadline"))
                               .value_or(spec.progressDeadline);
   spec.progressDeadline =
@@ -163,7 +169,7 @@ Spec readSpec(const ServiceSpec& document) {
   spec.protection =
       std::max(labels::protectionOf(json), labels::protectionOf(part(task, "ContainerSpec")));
   spec.cloneOf = text(own, "io.drover.clone-of");
-  readAnsweredBy(textOrAlias(own, "io.drover.route-to", "io.drover.answered-by"), spec);
+  readAnsweredBy(labelText(own, "io.drover.route-to"), spec);
   const Value& placement = part(task, "Placement");
   spec.constraints = base::texts(placement, "Constraints");
   spec.maxPerNode = base::number(placement, "MaxReplicas");

@@ -5,7 +5,7 @@
 // service, and gets nothing of what its original is asked until that one names it by another:
 //
 //   io.drover.clone-of      of the clone: the original, by name or id
-//   io.drover.answered-by   of the original: the clone whose tasks answer for it, and if these are
+//   io.drover.route-to      of the original: the clone whose tasks answer for it, and if these are
 //   not
 //                           all, how often: web-2=10%
 //

@@ -157,7 +157,7 @@ Test(service_constraint, becomes_a_rule) {
     cr_expect_neq(readConstraint(wrong).fault, "", "%s", wrong);
 }
 
-Test(service_spec, renamed_labels_are_read_under_either_name_and_the_current_one_wins) {
+Test(service_spec, stored_labels_are_read_under_their_earlier_keys_and_the_current_one_wins) {
   auto labeled = [](const std::string& labels) {
     return spec("", R"(,"Labels":{)" + labels + "}");
   };

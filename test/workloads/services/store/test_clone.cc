@@ -34,6 +34,14 @@ ServiceDirectory::Services allOf(const std::vector<Service>& services) {
 
 }  // namespace
 
+Test(clones, have_the_current_keys_of_stored_labels) {
+  const std::string clone = cloneSpec(R"({"Name":"web","Labels":{"io.drover.upgrade.keep":"5s"},
+    "TaskTemplate":{"ContainerSpec":{"Image":"i","Labels":{"io.drover.drain":"3s"}}}})",
+                                      "{}");
+  cr_expect(clone.contains(R"("io.drover.update.keep":"5s")") && !clone.contains("upgrade"));
+  cr_expect(clone.contains(R"("Labels":{"io.drover.drain-timeout":"3s"})"));
+}
+
 Test(clones, are_the_same_but_for_what_is_the_originals_own) {
   Spec spec = readSpec(cloneSpec(original, "{}"));
   cr_expect_eq(spec.name, "web-clone");
@@ -67,7 +75,7 @@ Test(clones, answer_when_their_original_says_so) {
       {"web-2=101%", {{"1", 100}, {"2", 0}}}, {"web-2=%", {{"1", 100}, {"2", 0}}},
       {"web-2=10", {{"1", 100}, {"2", 0}}},   {"other", {{"1", 100}, {"2", 0}}}};
   for (const auto& [by, wanted] : cases) {
-    web = labelled("1", "web", std::string(R"("io.drover.answered-by":")") + by + "\"");
+    web = labelled("1", "web", std::string(R"("io.drover.route-to":")") + by + "\"");
     ingress::ServiceAnswerers all = answerers(allOf({web, clone, other}));
     cr_expect(all["1"] == wanted, "%s", by);
     cr_expect(sharesOf(all) == wanted, "%s", by);
