@@ -191,6 +191,28 @@ check_package() {
     fail "version $wanted is more than one release away from $installed; install the releases between them first"
 }
 
+# The new droverd checks the configuration file, with the flags of the droverd that is running.
+# It is unpacked in $cache, because /tmp may be small or forbid programs.
+check_settings() {
+  [ -n "$installed" ] && [ -n "$is_new" ] || return 0
+  lib=$new/usr/lib/$(uname -m)-linux-gnu
+  if { mkdir -p "$new/usr" && "unpack_$kind"; } >/dev/null 2>&1; then
+    set -- "$new/usr/sbin/droverd"
+    [ "$kind" != image ] || set -- "$lib"/ld-linux* --library-path "$new/usr/libexec/drover/lib:$lib" "$1"
+  else
+    set -- false
+  fi
+  # A package can need a library that only its installation adds.
+  if "$@" --version >/dev/null 2>&1; then
+    { [ "$kind" = image ] || tail -zn +2 "/proc/$(main_pid)/cmdline" || true; } >"$work/flags" 2>/dev/null
+    quietly "drover $wanted rejects the settings of this host; correct them, and run this again" \
+      xargs -0a "$work/flags" "$@" --check-config
+  else
+    say "warning: cannot check the settings before drover $wanted is installed"
+  fi
+  rm -rf "$new"
+}
+
 # shellcheck disable=SC2016  # for bash
 check_cluster() {
   for each in $joins; do
@@ -222,6 +244,7 @@ check_cluster() {
 # drover is installed as one of four kinds: deb, rpm, archive or image. Each has:
 #   find_KIND           checks the host, and sets $installed, $kept and $suffix, which ends its file's name
 #   read_KIND           checks $file, and sets $wanted
+#   unpack_KIND         unpacks $file into $new, with droverd in usr/sbin
 #   install_KIND FILE, remove_KIND
 #   url_of_KIND         optional: the path of $version on a server without signatures
 
@@ -317,6 +340,7 @@ provide_plugins() {
 
 url_of_deb() { echo "$(sed -n 's/^VERSION_CODENAME=//p' /etc/os-release)/drover_$version-1$suffix"; }
 install_deb() { apt_get install --reinstall --allow-downgrades --no-install-recommends -o Dpkg::Options::=--force-confold "$1"; }
+unpack_deb() { dpkg-deb -x "$file" "$new"; }
 remove_deb() { apt_get remove drover; }
 
 find_deb() {
@@ -357,6 +381,7 @@ install_plugin() {
 
 # dnf neither reinstalls nor downgrades with the command that installs.
 install_rpm() { rpm --upgrade --replacepkgs --oldpackage "$1"; }
+unpack_rpm() { rpm2archive - <"$file" | tar -xzC "$new"; }
 remove_rpm() { rpm --erase drover && { [ ! -e "$config.rpmsave" ] || mv "$config.rpmsave" "$config"; }; }
 
 find_rpm() {
@@ -388,6 +413,8 @@ read_archive() {
   read -r wanted machine <"$work/release"
   [ "$machine" = "$(uname -m)" ] || fail "the archive is for $machine, but this host is $(uname -m)"
 }
+
+unpack_archive() { tar -xzf "$file" -C "$new/usr" --strip-components 1; }
 
 install_archive() {
   # Nothing is replaced until all files are on the disk.
@@ -427,6 +454,10 @@ read_image() {
     fail "droverd runs as a container on this host, and --package is damaged or is not its image; build one with contrib/image"
   read -r wanted machine _ <"$work/release"
   [ "$machine" = "$(uname -m)" ] || fail "the image is for $machine, but this host is $(uname -m)"
+}
+
+unpack_image() {
+  tar -xOf "$file" ./base.tar.gz | tar -xzC "$new" ".${lib#"$new"}" && tar -xOf "$file" ./top.tar.gz | tar -xzC "$new"
 }
 
 install_image() {
@@ -659,7 +690,7 @@ verify() {
 
 finish() {
   [ $? = 0 ] || [ -n "$has_failed" ] || say "error: the installer ended early; \"sh -x\" shows where"
-  rm -rf "$work"
+  rm -rf "$work" "$new"
   [ -z "$link" ] || show_link
 }
 
@@ -677,7 +708,7 @@ main() {
   PATH=$PATH:/usr/sbin:/sbin:/usr/local/sbin:/usr/local/bin
   unset DOCKER_HOST DOCKER_CONTEXT DOCKER_CONFIG
   parse "$@"
-  work=$(mktemp -d) && file=$work/drover.deb
+  work=$(mktemp -d) && file=$work/drover.deb new=$cache/${work##*/}
   trap finish EXIT
   trap 'exit 1' HUP INT TERM
   check_host
@@ -690,6 +721,7 @@ main() {
   [ -z "$package" ] || fetch_package
   check_cluster
   [ -z "$package" ] || check_package
+  check_settings
   [ -n "$installed" ] || [ -e "$state/drover.db" ] || is_first=1
   plan_web
   if [ -n "$dry_run" ]; then say "the preliminary checks pass" && return; fi

@@ -54,7 +54,8 @@ int upgradeNodes(Context& context) {
   const std::string unlockKey = textOf(context.client.get("/swarm/unlockkey"), "UnlockKey");
   if (!unlockKey.empty()) secrets["--unlock-key-file"] = unlockKey + "\n";
 
-  // Every host checks the package, and its distance from the installed version, before any changes.
+  // Before any host is changed, every host checks the package, its distance from the installed
+  // version, and that the new droverd accepts the host's settings.
   std::list<SshHost> hosts;
   for (const NodeEntry& node : order) {
     hosts.emplace_back(node.destination).upload(package);

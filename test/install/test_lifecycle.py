@@ -154,6 +154,20 @@ def test_an_upgrade_restarts_no_container_and_fails_no_request(servers, package,
     servers.docker("swarm", "update", "--autolock=false")
 
 
+def test_an_upgrade_changes_no_node_if_one_has_an_invalid_setting(servers, package, tmp_path):
+    newer = repack(package, tmp_path / "newer.deb", Version="0.1.2-1")
+    config = servers.root(3) / "etc/drover/droverd.yml"
+    before, pids = config.read_text(), [droverd_pid(servers, number) for number in (1, 2, 3)]
+    config.write_text(before + "grace_time: 5s\n")
+    try:
+        done = node(servers, "upgrade", "--package", newer)
+    finally:
+        config.write_text(before)
+    fails(done, "server-3: error: drover 0.1.2-1 rejects the settings")
+    fails(done, 'unknown key "grace_time"')
+    assert [droverd_pid(servers, number) for number in (1, 2, 3)] == pids
+
+
 def test_a_bad_upgrade_stops(servers, package, tmp_path):
     distant = repack(package, tmp_path / "distant.deb", Version="0.3.0-1")
     fails(node(servers, "upgrade", "--package", distant), "more than one release away")
