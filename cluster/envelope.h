@@ -14,7 +14,7 @@ namespace cluster {
 inline wire::Message envelope(const NodeId& self) {
   wire::Message message;
   message.set_version(wireVersion);
-  message.set_oldest_reader(wireOldestReader);
+  message.set_oldest_reader(wireOldestPeer);
   message.set_sender(std::string(self.text()));
   return message;
 }

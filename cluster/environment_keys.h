@@ -16,7 +16,7 @@ namespace cluster {
 // next one, and peers receive records in that order. A cluster without environments has none.
 inline constexpr std::string_view environmentRecord = "environment";
 
-// The record with its owner's wire version, which nodes publish since version 3.
+// The record with its owner's wire version. Only nodes of version 3 read it.
 inline constexpr std::string_view wireRecord = "wire";
 
 // The value of the label while a node is being moved. No environment can have this name.

@@ -12,6 +12,7 @@
 #include "base/http_client.h"
 #include "cluster/node_record.h"
 #include "cluster/types.h"
+#include "cluster/wire_version.h"
 
 namespace cluster {
 
@@ -28,6 +29,8 @@ struct Node {
   bool complete = false;
   // The way to its droverd, over mutual TLS. None for ourselves.
   std::shared_ptr<base::HttpClient> http;
+  // The oldest supported one while it is unknown. See catalog/required_version.h.
+  uint32_t wireVersion = cluster::wireVersion;
 };
 
 // A node with what it publishes of itself.

@@ -4,18 +4,17 @@
 // when it joins, which version of the wire format it writes and which one takes to read that.
 
 #include <cstdint>
+#include <string_view>
 
 namespace cluster {
 
-// The format that this code writes, and the oldest code that reads what it writes. Versions N and
-// N-1 work together.
-constexpr uint32_t wireVersion = 3;
-constexpr uint32_t wireOldestReader = 1;
-// The first version that collects tombstones. After a cluster's first collection, messages about
-// objects require it.
-constexpr uint32_t wireCollectsTombstones = 2;
-// The first version that knows users and environments. A cluster that has any admits no older node.
-constexpr uint32_t wireKnowsAccess = 3;
+// The version of this release, and that of the previous one, which is the oldest that can share a
+// cluster with it.
+constexpr uint32_t wireVersion = 4;
+constexpr uint32_t wireOldestPeer = 3;
+
+// Nodes of version 3 store and mount the files of stacks only if every node has this record.
+inline constexpr std::string_view stackFilesRecord = "stack-files";
 
 enum class WireFit {
   good,
@@ -25,7 +24,7 @@ enum class WireFit {
 
 constexpr WireFit wireFit(uint64_t version, uint64_t oldestReader) {
   if (oldestReader > wireVersion) return WireFit::tooNew;
-  return version < wireOldestReader ? WireFit::tooOld : WireFit::good;
+  return version < wireOldestPeer ? WireFit::tooOld : WireFit::good;
 }
 
 }  // namespace cluster

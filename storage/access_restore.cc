@@ -3,9 +3,6 @@
 #include <algorithm>
 #include <vector>
 
-#include "base/api_error.h"
-#include "cluster/wire_version.h"
-
 namespace storage {
 
 base::Task<AccessRestore> restoreAccess(catalog::Context& context,
@@ -18,10 +15,6 @@ base::Task<AccessRestore> restoreAccess(catalog::Context& context,
   }
   if (missing.empty()) co_return AccessRestore::unneeded;
   if (present.size() + missing.size() > objects.size()) co_return AccessRestore::skipped;
-  const std::vector<std::string> outdated = context.agent.nodesOlderThan(cluster::wireKnowsAccess);
-  if (!outdated.empty())
-    throw base::ApiError(409, "cannot restore users and environments: node " + outdated.front() +
-                                  " is down or runs an older release; upgrade or remove it");
   // Revocations come first, so that a revoked credential is not valid for a moment.
   const std::string_view revoked = cluster::revocationObjects.substr(cluster::accessObjects.size());
   std::stable_partition(missing.begin(), missing.end(),

@@ -22,13 +22,14 @@ class TwoNodes : public cluster::Nodes {
   char own = 'a';
   bool isOtherUp = true, isComplete = false;
   uint64_t containers = 0;
+  uint32_t otherVersion = cluster::wireVersion;
 
   cluster::NodeId self() const override { return node(own); }
   std::vector<cluster::Node> nodes() const override {
     std::vector<cluster::Node> all;
     for (const cluster::NodeView& view : nodeViews()) {
       all.push_back({view.id, view.name, "", view.self, 0, view.status == cluster::Status::alive,
-                     false, isComplete, nullptr});
+                     false, isComplete, nullptr, view.self ? cluster::wireVersion : otherVersion});
     }
     return all;
   }

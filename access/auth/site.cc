@@ -14,7 +14,6 @@
 #include "base/wall_clock.h"
 #include "cluster/agent/value_seal.h"
 #include "cluster/catalog/fan_out.h"
-#include "cluster/wire_version.h"
 
 namespace auth {
 namespace {
@@ -120,16 +119,7 @@ void Site::changed() const {
   for (const std::function<void()>& listener : listeners_) listener();
 }
 
-void Site::refuseWithOldNodes(const std::string& action) const {
-  const std::vector<std::string> old = context.agent.nodesOlderThan(cluster::wireKnowsAccess);
-  if (!old.empty())
-    throw base::ApiError(409, "cannot " + action +
-                                  ": these nodes run a release without access control: " +
-                                  commaSeparated(old) + "; upgrade or remove them");
-}
-
 base::Task<> Site::addRights(std::string action, std::function<base::Task<>()> work) {
-  refuseWithOldNodes(action);
   co_await store.withLease("access", std::move(action), std::move(work));
 }
 
@@ -176,7 +166,6 @@ base::Task<Binding> Site::createBinding(Binding binding) {
 
 base::Task<std::vector<std::string>> Site::revoke(std::string target, catalog::Principal by,
                                                   int64_t expires) {
-  refuseWithOldNodes("revoke");
   const bool usesReserve = by.role >= Role::owner || by.name.empty();
   const auto own = std::ranges::count_if(
       directory_.revocations(), [&](const auto& each) { return each.second.by == by.name; });

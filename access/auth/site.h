@@ -87,7 +87,6 @@ class Site {
   template <class T>
   void follow(const catalog::ObjectKind<T>& kind);
   void changed() const;
-  void refuseWithOldNodes(const std::string& action) const;
   std::string ownAddress() const;
   std::string dockerHost() const;
 

@@ -54,7 +54,7 @@ std::optional<Member> takeMember(const rapidjson::Value& json) {
 std::string encodeCluster(const std::string& id) {
   base::JsonWriter json;
   json.object().member("id", id);
-  putVersions(json, wireVersion, wireOldestReader);
+  putVersions(json, wireVersion, wireOldestPeer);
   return json.endObject().text();
 }
 
@@ -83,7 +83,7 @@ std::string encode(const JoinRequest& request) {
   json.member("certificateRequest", request.certificateRequest);
   putMember(json, request.joiner);
   if (request.answersCallback) json.member("callback", true);
-  putVersions(json, wireVersion, wireOldestReader);
+  putVersions(json, wireVersion, wireOldestPeer);
   return json.endObject().text();
 }
 
@@ -158,7 +158,6 @@ Member joinerOf(std::string_view request, const ClusterConfig& config,
   }
   if (removed.contains(joiner->id))
     throw base::ApiError(403, "node " + std::string(joiner->id.text()) + " was removed");
-  joiner->wireVersion = static_cast<uint32_t>(base::number(json, "wireVersion"));
   return std::move(*joiner);
 }
 

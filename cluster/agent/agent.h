@@ -136,8 +136,6 @@ class Agent : public Nodes,
 
   // A certificate with which a client may speak to the Docker API of every node. Throws ApiError.
   Credentials issueClient(const std::string& name, std::chrono::seconds life);
-  // Returns the names of the members, also of those that are down, with an older wire version.
-  std::vector<std::string> nodesOlderThan(uint32_t wireVersion) const;
   // Returns whether this node has compared its objects with another node since it started, has
   // tried to for long enough, or is alone.
   bool hasTriedToSync() const;

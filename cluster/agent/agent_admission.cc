@@ -7,7 +7,6 @@
 #include "cluster/agent/limited_token.h"
 #include "cluster/agent/running.h"
 #include "cluster/ca/join_token.h"
-#include "cluster/wire_version.h"
 
 namespace cluster {
 namespace {
@@ -63,15 +62,6 @@ base::Task<std::string> Agent::admit(std::string request) {
   const std::string tokenId = presentedTokenId(request);
   const bool isLimited = findObject(joinTokenKey(tokenId)) != nullptr;
   const Member joiner = joinerOf(request, running().config, removed_, isLimited);
-  // Such a node could read no object of this cluster.
-  if (running().objects.generation() > 0 && joiner.wireVersion < wireCollectsTombstones)
-    throw base::ApiError(400,
-                         "the cluster's droverd is too new for the joining node; install the "
-                         "same release on the joining node");
-  if (joiner.wireVersion < wireKnowsAccess && usesAccessControl(*this))
-    throw base::ApiError(400,
-                         "the cluster has users or environments, which the joining node's droverd "
-                         "cannot enforce; install the same release on the joining node");
   if (isLimited) usableToken(findObject(joinTokenKey(tokenId)));
   if (answersCallback(request)) co_await callJoinerBack(loop_, joiner, options_.name);
   Admission admission;

@@ -1,6 +1,6 @@
 // The nodes, as an agent shows and changes them.
 
-#include <cstdlib>
+#include <algorithm>
 
 #include "base/json.h"
 #include "base/rfc3339.h"
@@ -17,6 +17,15 @@ namespace {
 NodeRecord withoutUsage(NodeRecord node) {
   node.load = node.reservedNanoCpus = node.reservedMemory = node.containers = node.running = 0;
   return node;
+}
+
+// A member from the disk or from an admission has no session, and its version is only assumed.
+// Builds from before the previous release also announce version 3, but lack one of its records.
+uint32_t wireVersionOf(const Member& member, const Node& node, const State& state) {
+  const bool isEarlierBuild = member.wireVersion == 3 && node.up && node.complete &&
+                              !state.find(member.id, std::string(stackFilesRecord));
+  if (isEarlierBuild) return 2;
+  return member.session == 0 ? wireOldestPeer : std::max(member.wireVersion, wireOldestPeer);
 }
 
 }  // namespace
@@ -44,27 +53,11 @@ const std::vector<Node>& Agent::Running::nodes() {
     node.up = each->status != Status::failed;
     node.isSuspect = each->status == Status::suspect;
     node.complete = state.find(each->id, std::string(completeKey)) != nullptr;
+    node.wireVersion = wireVersionOf(*each, node, state);
     if (!node.self) node.http = clientFor(each->id);
     found.push_back(std::move(node));
   }
   return knownNodes.emplace(std::move(found));
-}
-
-// A member that was read from the disk or from an admission has no session, and its wire version
-// is only assumed. Without its record it counts as older, unless access control is in use already.
-std::vector<std::string> Agent::nodesOlderThan(uint32_t version) const {
-  std::vector<std::string> names;
-  if (!running_) return names;
-  const bool areAllRecent = version <= wireKnowsAccess && usesAccessControl(*this);
-  for (const Member* each : running_->membership.members()) {
-    uint64_t known = each->wireVersion;
-    if (each->session == 0 && !areAllRecent) {
-      const Record* record = find(each->id, std::string(wireRecord));
-      known = record ? std::strtoull(record->value.c_str(), nullptr, 10) : 0;
-    }
-    if (each->status != Status::left && known < version) names.push_back(each->name);
-  }
-  return names;
 }
 
 Time Agent::extraTime() const {

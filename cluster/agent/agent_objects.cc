@@ -18,7 +18,7 @@ base::Task<EditResult> Agent::createObject(std::string key, std::string value, b
     const Member* member = running_ ? running_->membership.find(id) : nullptr;
     log_.warn(
         "the cluster has too many objects, and a node blocks the collection of erased ones; start "
-        "it, upgrade it, or remove it with \"docker node rm\"",
+        "it, or remove it with \"docker node rm\"",
         {{"node", id.text()}, {"name", member ? member->name : ""}});
   }
   co_return result;

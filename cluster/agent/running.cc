@@ -275,7 +275,6 @@ void Agent::Running::membersChanged() {
     if (each->status != Status::left) counting.push_back(each->id);
     if (lives && each->id != self) peers.push_back({each->id, each->gossip});
     if (lives) all.living.emplace(each->id, each->gossip);
-    if (each->wireVersion < wireCollectsTombstones) all.outdated.insert(each->id);
   }
   all.counting.insert(counting.begin(), counting.end());
   // Who counts for claims is on disk before: a node that restarts without knowing of the others
@@ -312,7 +311,7 @@ void Agent::Running::recordChanged(const NodeId& owner, const std::string& key,
                                    const Record& record) {
   agent.log_.debug("record changed", {{"node", owner.text()}, {"key", key}});
   if (key == nodeKey) nodeRecordChanged(owner, record);
-  if (key == completeKey || key == environmentRecord) nodesChanged();
+  if (key == completeKey || key == environmentRecord || key == stackFilesRecord) nodesChanged();
   const bool isNewcomer = key == nodeKey && !remembered.find(owner) && membership.find(owner);
   if (key == environmentRecord || isNewcomer)
     deferred.push_back([this] { rememberEnvironments(); });

@@ -12,7 +12,6 @@
 #include "base/fd.h"
 #include "cluster/agent/database.h"
 #include "cluster/agent/value_seal.h"
-#include "cluster/environment_keys.h"
 #include "cluster/objects/object_wire.h"
 #include "cluster/objects/voters.h"
 
@@ -21,10 +20,8 @@ namespace {
 
 constexpr int applicationId = 0x64727672;  // "drvr"
 // Since version 3, keys and objects are encrypted. Since version 4, tombstones are collected.
-constexpr int schemaVersion = 4;
-// The same tables, with objects of access control. A file gets this version with its first such
-// object: an older release would let every user in as an admin, but can open the file until then.
-constexpr int accessSchemaVersion = 5;
+// Version 5 has the same tables, and may have objects of access control.
+constexpr int schemaVersion = 5;
 
 // Single values are in `setting` under a name; what there may be many of has a table.
 constexpr const char* schema =
@@ -178,7 +175,6 @@ class Store::Impl {
       }
       std::string sealed = seal(key, slot);
       statement.bind(key).bindBlob(sealed).run();
-      if (needsAccessControl(key)) setVersion(accessSchemaVersion);
     }
     transaction.commit();
   }
@@ -217,7 +213,6 @@ class Store::Impl {
   void forget() {
     Transaction transaction(database_);
     database_.run(eraseAll);
-    setVersion(schemaVersion);
     put(valueKeyName, Secret::random(valueKeySize).reveal());
     transaction.commit();
     valueKey_ = Secret();
@@ -236,11 +231,11 @@ class Store::Impl {
     if (empty && version == 0 && program == 0) return;
     if (program != applicationId)
       throw StoreError(database_.path() + " is a database of another program; move it away");
-    if (version > accessSchemaVersion)
+    if (version > schemaVersion)
       throw StoreError(
           database_.path() + " was written by a newer drover: it has version " +
           std::to_string(version) + " of the state format, and this drover reads up to version " +
-          std::to_string(accessSchemaVersion) +
+          std::to_string(schemaVersion) +
           "; reinstall the newer release, or move the file away and join this node again");
   }
 
@@ -261,15 +256,9 @@ class Store::Impl {
     // An earlier release may have stored a collection, but has not applied it.
     if (from < 4) Statement(database_, "DELETE FROM object WHERE key = ?").bind(collectedKey).run();
     database_.run(("PRAGMA application_id=" + std::to_string(applicationId)).c_str());
-    setVersion(schemaVersion);
+    database_.run(("PRAGMA user_version=" + std::to_string(schemaVersion)).c_str());
     transaction.commit();
     dropLog();
-  }
-
-  // Takes effect with the transaction.
-  void setVersion(int version) {
-    if (database_.number("PRAGMA user_version") != version)
-      database_.run(("PRAGMA user_version=" + std::to_string(version)).c_str());
   }
 
   // Version 1 had no objects, and no object can be written before the voters are known. Every node

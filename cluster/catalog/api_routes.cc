@@ -4,6 +4,7 @@
 
 #include "base/api_error.h"
 #include "clients/api/common.h"
+#include "cluster/catalog/required_version.h"
 
 namespace catalog {
 
@@ -42,6 +43,12 @@ base::Task<std::string> ApiRoutes::serve(size_t index, const Typed& handler,
     if (guard == guards_.end()) throw base::ApiError(403, "only an admin can use this route");
     base::Task<> check = guard->second(request.object);
     co_await check;
+  }
+
+  if (route.wireVersion != 0) {
+    const cluster::Nodes& affected = route.isClusterWide ? nodes_.wholeCluster() : nodes_;
+    const std::string why = whyUpgradeIsNeeded("this request", route.wireVersion, affected.nodes());
+    if (!why.empty()) throw base::ApiError(409, why);
   }
 
   try {

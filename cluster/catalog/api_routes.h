@@ -16,6 +16,7 @@
 #include "base/fields.h"
 #include "base/task.h"
 #include "cluster/catalog/principal.h"
+#include "cluster/nodes.h"
 #include "docker/query.h"
 
 namespace catalog {
@@ -72,6 +73,8 @@ struct ApiRoute {
   bool needsCluster = true;  // outside of a cluster the request goes to the engine
   UnknownMembers unknownMembers = UnknownMembers::refused;
   std::string_view requestMedia = {}, responseMedia = {};  // if the body is not one JSON value
+  // The route is refused while a node has a lower version (cluster/wire_version.h).
+  uint32_t wireVersion = 0;
 
   // ApiRoutes sets the rest.
   std::string_view query = {};
@@ -119,6 +122,9 @@ struct ResponseOf<base::Task<T>> {
 // responds with 204. The types are those of clients/api.
 class ApiRoutes {
  public:
+  // `nodes` must outlive it.
+  explicit ApiRoutes(const cluster::Nodes& nodes) : nodes_(nodes) {}
+
   template <class Body = void, class Handler>
   void add(ApiRoute route, Handler handler) {
     auto call = [handler](const ApiRequest& request, [[maybe_unused]] const void* body) {
@@ -200,6 +206,7 @@ class ApiRoutes {
   static base::Task<std::string> asTask(std::string body);
   static base::Task<std::string> asTask(base::Task<> work);
 
+  const cluster::Nodes& nodes_;
   std::vector<ApiRoute> routes_, described_;
   std::map<Target, Guard> guards_;
 };

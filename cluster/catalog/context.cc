@@ -4,6 +4,7 @@
 #include "cluster/agent/agent_metrics.h"
 #include "cluster/agent/environments.h"
 #include "cluster/catalog/foreign_holders.h"
+#include "cluster/catalog/required_version.h"
 
 namespace catalog {
 namespace {
@@ -46,6 +47,11 @@ Context::Context(base::Loop& loop, base::Log& log, base::MetricRegistry& metrics
                     [&log, level = level] { return static_cast<double>(log.lines(level)); },
                     {{"level", name}});
   cluster::addMetrics(agent, metrics);
+  warnings.emplace_back([this] {
+    const std::string why =
+        whyUpgradeIsNeeded("the cluster", cluster::wireOldestPeer, nodes.nodes());
+    return why.empty() ? std::vector<std::string>() : std::vector{why};
+  });
 
   routes.addForAllNodes("POST", "/drover/v1/messages", [&agent](const ApiRequest& request) {
     agent.receiveBatch(*cluster::NodeId::parse(request.principal.name), request.body);

@@ -83,7 +83,7 @@ class Context : public Runtime {
   Publisher publisher;
 
   Restrictions restrictions;
-  ApiRoutes routes;
+  ApiRoutes routes{nodes};
   // Each function returns warnings for `docker info`.
   std::vector<std::function<std::vector<std::string>()>> warnings;
 };

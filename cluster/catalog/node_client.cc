@@ -2,7 +2,9 @@
 
 #include <utility>
 
+#include "base/json.h"
 #include "base/url.h"
+#include "cluster/catalog/required_version.h"
 #include "docker/container_address.h"
 #include "docker/heads.h"
 
@@ -58,6 +60,13 @@ base::Task<NodeReply> postToPeer(const cluster::Causality& causality, cluster::N
                                  std::string target, std::string body, base::milliseconds timeout) {
   NodeReply reply;
   reply.node = std::move(peer);
+  const std::string why =
+      whyUpgradeIsNeeded("this request", cluster::wireOldestPeer, std::span(&reply.node, 1));
+  if (!why.empty()) {
+    reply.status = 501;
+    reply.body = base::JsonWriter().object().member("message", why).endObject().text();
+    co_return reply;
+  }
   base::HttpCall call = changeCall("POST", std::move(target), std::move(body), timeout);
   call.headers += cluster::seenLine(causality);
   base::Task<base::HttpReply> answer = reply.node.http->call(std::move(call));

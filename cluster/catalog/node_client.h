@@ -81,6 +81,7 @@ base::Task<> receive(NodeReply& reply, base::Task<base::HttpReply> answer);
 
 // What droverds ask of each other: POST of JSON to one of another node's /drover/v1 endpoints.
 // Never sent twice. It carries what we have seen: the other node goes by records.
+// A node with an unsupported version is not called; the result is then status 501.
 base::Task<NodeReply> postToPeer(const cluster::Causality& causality, cluster::Node peer,
                                  std::string target, std::string body,
                                  base::milliseconds timeout = changeTimeout);

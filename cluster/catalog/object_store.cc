@@ -68,7 +68,7 @@ base::Task<> ObjectStore::createValue(Target target, std::string value, bool isC
     throwLimit(result.silent.empty()
                    ? "the object is larger than 1 MiB, or the cluster has too many objects"
                    : "the cluster has too many objects, and it cannot free the removed ones until "
-                     "these nodes are up and upgraded, or removed: " +
+                     "these nodes are up or removed: " +
                          namesOf(deps_.nodes, result.silent));
   }
   if (result.verdict != WriteVerdict::done)

@@ -169,7 +169,8 @@ bool Membership::Impl::isReadable(Time now, const NodeId& sender, const wire::Me
     refuse(now, sender,
            "the peer uses version " + std::to_string(message.version()) +
                " of the wire format and cannot read this node's, which requires version " +
-               std::to_string(wireOldestReader) + ": upgrade the peer");
+               std::to_string(wireOldestPeer) +
+               ": upgrade the peer with \"docker drover node upgrade\"");
     return false;
   }
   return true;

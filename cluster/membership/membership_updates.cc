@@ -184,11 +184,12 @@ void Membership::Impl::refute(Time now, uint64_t incarnation) {
 MemberRow* Membership::Impl::learn(Time now, const MemberUpdate& update, Status status) {
   if (!update.details || table_.size() >= options_.maxMembers) return nullptr;
   const MemberDetails& details = *update.details;
-  if (details.wireVersion < wireOldestReader) {
+  if (details.wireVersion < wireOldestPeer) {
     refuse(now, update.id,
            "the peer reads version " + std::to_string(details.wireVersion) +
                " of the wire format and cannot read this node's, which requires version " +
-               std::to_string(wireOldestReader) + ": upgrade the peer");
+               std::to_string(wireOldestPeer) +
+               ": upgrade the peer with \"docker drover node upgrade\"");
     return nullptr;
   }
   Time kept = status == Status::left ? options_.forgetLeftAfter : options_.forgetFailedAfter;

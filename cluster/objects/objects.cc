@@ -168,7 +168,6 @@ void Objects::Impl::tellAll(const std::string& key, const Accepted& decided) {
 wire::Message Objects::Impl::newMessage() const {
   wire::Message message = envelope(self_);
   message.set_object_generation(generation_);
-  if (generation_ > 0) message.set_oldest_reader(wireCollectsTombstones);
   return message;
 }
 
@@ -185,11 +184,7 @@ void Objects::Impl::receive(Time now, const NodeId& sender, const wire::Message&
     *reply.mutable_object_answer() = answer(message.object_ask());
     if (reply.object_answer().number() != 0) network_.stream(sender, std::move(reply));
   } else if (message.has_object_answer()) {
-    // The promise of a member that cannot apply a collection must not count toward one.
-    auto key = byNumber_.find(message.object_answer().number());
-    bool isCollection = key != byNumber_.end() && key->second == collectedKey;
-    if (!isCollection || message.version() >= wireCollectsTombstones)
-      answered(now, sender, message.object_answer());
+    answered(now, sender, message.object_answer());
   } else if (message.has_object_news()) {
     takeSlots(message.object_news().slots());
   } else if (message.has_object_digest()) {

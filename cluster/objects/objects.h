@@ -77,7 +77,6 @@ class Objects {
     std::set<NodeId> counting;          // all but those that left or were removed
     std::map<NodeId, Endpoint> living;  // those of them that are not failed; to their UDP ports
     std::set<NodeId> removed;           // by the operator
-    std::set<NodeId> outdated = {};     // run a release that does not collect tombstones
     bool operator==(const Members&) const = default;
   };
   void setMembers(Time now, Members members);

@@ -74,7 +74,7 @@ Objects::Tombstones Objects::Impl::tombstones() const {
   return counts;
 }
 
-// Objects of generation 0 have no origin, because an earlier release would drop it from its copy.
+// Objects of generation 0 have no origin.
 void Objects::Impl::setOrigin(ObjectVersion& first) {
   if (generation_ == 0) return;
   lastSerial_ = std::max(lastSerial_, counterFloor()) + 1;
@@ -87,8 +87,7 @@ std::vector<NodeId> Objects::Impl::blockers() const {
   std::set<NodeId> all = voters_.members();
   all.insert(members_.counting.begin(), members_.counting.end());
   std::erase_if(all, [&](const NodeId& id) {
-    bool isReady = members_.living.contains(id) && !members_.outdated.contains(id);
-    return isReady || members_.removed.contains(id);
+    return members_.living.contains(id) || members_.removed.contains(id);
   });
   return {all.begin(), all.end()};
 }

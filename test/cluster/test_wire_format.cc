@@ -261,7 +261,7 @@ Test(wire_format, unknown_fields_and_bodies_are_skipped) {
 }
 
 // A new version needs a line in docs/design/formats.md, and golden files beside those of before.
-Test(wire_format, is_version_3) {
-  cr_expect_eq(wireVersion, 3);
-  cr_expect_eq(wireOldestReader, 1);
+Test(wire_format, is_version_4) {
+  cr_expect_eq(wireVersion, 4);
+  cr_expect_eq(wireOldestPeer, 3);
 }

@@ -9,7 +9,6 @@
 #include "cluster/agent/environments.h"
 #include "cluster/wire_version.h"
 #include "test/cluster_house.h"
-#include "test/golden.h"
 
 using namespace test;
 
@@ -63,12 +62,6 @@ struct Divided : Hosts {
     cr_expect_eq(found, names, "%s sees %s", host.name().c_str(), found.c_str());
   }
 };
-
-base::Task<> admitVersion2(cluster::Agent& agent) {
-  std::string request = golden("join_request.2.json");
-  request.replace(request.find("worker"), 6, agent.config().workerSecret);
-  co_await agent.admit(std::move(request));
-}
 
 }  // namespace
 
@@ -276,9 +269,9 @@ Test(environment_view, a_node_that_is_down_stays_in_default_when_the_first_envir
   hosts.one().start();
   hosts.two().start();
   hosts.sees(hosts.one(), "host-3", cluster::Status::failed);
-  cr_expect(hosts.one().agent().nodesOlderThan(cluster::wireKnowsAccess) ==
-                std::vector<std::string>{"host-3"},
-            "its version is not known");
+  for (const cluster::Node& each : hosts.one().agent().nodes()) {
+    if (!each.up) cr_expect_eq(each.wireVersion, cluster::wireOldestPeer, "it is not known");
+  }
   const auto kind = catalog::textKind(cluster::environmentObjects);
   hosts.stage.run(
       contextOf(hosts.one()).whole.store.create(kind, "p", std::string(R"({"Name":"p"})")));
@@ -325,14 +318,6 @@ Test(environment_view, a_move_needs_an_empty_node_and_an_existing_environment) {
   cr_expect_eq(contextOf(hosts.two()).view.environmentId(), prodId);
   cr_expect_neq(hosts.one().get("/info").find("environment prod has 1 of the 2 nodes"),
                 std::string::npos);
-}
-
-Test(environment_view, a_cluster_with_access_objects_admits_no_older_node) {
-  Divided hosts(2);
-  const base::Status status = hosts.stage.run(base::statusOf(admitVersion2(hosts.one().agent())));
-  cr_expect_neq(status.why().find("cannot enforce"), std::string::npos, "%s", status.why().c_str());
-  cr_expect(hosts.one().agent().nodesOlderThan(cluster::wireKnowsAccess).empty());
-  cr_expect_eq(hosts.one().agent().nodesOlderThan(cluster::wireVersion + 1).size(), 2);
 }
 
 Test(environment_view, a_node_has_the_objects_that_it_missed_when_it_has_synced) {

@@ -9,7 +9,6 @@
 
 #include "base/status.h"
 #include "test/cluster_house.h"
-#include "test/golden.h"
 
 using namespace test;
 
@@ -27,12 +26,6 @@ base::Task<> appendTo(Host& host, char letter) {
     return true;
   };
   return storeOf(host).update(noteKind, "one", append);
-}
-
-base::Task<> admitOldNode(cluster::Agent& agent) {
-  std::string request = golden("join_request.1.json");
-  request.replace(request.find("worker"), 6, agent.config().workerSecret);
-  co_await agent.admit(std::move(request));
 }
 
 }  // namespace
@@ -77,21 +70,4 @@ Test(object_store, rejects_an_object_above_the_size_limit) {
   base::Task<> create = storeOf(hosts.one()).create(noteKind, "one", large);
   cr_expect_eq(hosts.stage.run(base::statusOf(std::move(create))).code(), 400);
   cr_expect_not(storeOf(hosts.one()).get(noteKind, "one"));
-}
-
-Test(object_store, keeps_out_a_node_that_cannot_read_objects_after_a_collection) {
-  Hosts hosts(1);
-  cluster::Agent& agent = hosts.one().agent();
-  auto isTooOld = [&] {
-    const base::Status status = hosts.stage.run(base::statusOf(admitOldNode(agent)));
-    return status.why().contains("too new for the joining node");
-  };
-  cr_expect_not(isTooOld());
-  for (size_t i = 0; i < cluster::ObjectOptions().collectAt; i++) {
-    const std::string id = std::to_string(i);
-    hosts.stage.run(storeOf(hosts.one()).create(noteKind, id, id, catalog::Wait::quorum));
-    hosts.stage.run(storeOf(hosts.one()).erase(noteKind, id, catalog::Wait::quorum));
-  }
-  hosts.stage.until([&] { return agent.tombstones().collected > 0; });
-  cr_expect(isTooOld());
 }

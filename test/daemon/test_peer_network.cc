@@ -21,7 +21,7 @@ namespace {
 
 wire::Message messageOf(const NodeId& sender, const std::string& note = "") {
   wire::Message message;
-  message.set_version(1);
+  message.set_version(3);
   message.set_sender(std::string(sender.text()));
   message.mutable_claim_ask()->set_key(note);
   return message;

@@ -239,7 +239,7 @@ def field(number, value):
 
 def say(liar, directory, to, *messages):
     """Sends what follows the head of a Message, as a node does that has `liar`'s certificate."""
-    head = field(1, 1) + field(2, 1) + field(3, liar.id().encode())
+    head = field(1, 3) + field(2, 3) + field(3, liar.id().encode())
     (directory / "batch").write_bytes(b"".join(field(1, head + each) for each in messages))
     code = liar.host.run("curl", "-sS", "--insecure", "--cert", f"{directory}/cert.pem", "--key",
                          f"{directory}/key.pem", "--data-binary", f"@{directory}/batch",

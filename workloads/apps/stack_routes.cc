@@ -244,29 +244,39 @@ void addStackRoutes(Module& m) {
        .requestMedia = "application/octet-stream"},
       [&m](const Request& request) { return receiveObjects(m, request); });
   routes.add<api::Deploy>(
-      {"POST",
-       "/drover/stacks/{name}/deploy?dry-run:boolean&force:boolean&version:integer&resolve-image"
-       "&without-project:boolean",
-       "stack.deploy", catalog::Target::stack,
-       "Stores a revision and returns its plan. With `without-project`, a dry run assumes that the "
-       "Compose project of this name has been removed, and fails if the stack would differ from "
-       "it.",
-       maxDeployBody},
+      {.method = "POST",
+       .pattern = "/drover/stacks/{name}/deploy?dry-run:boolean&force:boolean&version:integer"
+                  "&resolve-image&without-project:boolean",
+       .action = "stack.deploy",
+       .target = catalog::Target::stack,
+       .help = "Stores a revision and returns its plan. With `without-project`, a dry run assumes "
+               "that the Compose project of this name has been removed, and fails if the stack "
+               "would differ from it.",
+       .maxBody = maxDeployBody,
+       .wireVersion = 3},
       [&m](const Request& request, const auto& body) {
         return m.planner.deploy(readDeployRequest(request, body));
       });
   routes.add<api::Deploy>(
-      {"POST",
-       "/drover/stacks/{name}/"
-       "rollback?to:integer&with-data:boolean&dry-run:boolean&force:boolean&version:integer",
-       "stack.deploy", catalog::Target::stack,
-       "Stores an earlier revision as a new one, and returns its plan.", maxRollbackBody},
+      {.method = "POST",
+       .pattern =
+           "/drover/stacks/{name}/"
+           "rollback?to:integer&with-data:boolean&dry-run:boolean&force:boolean&version:integer",
+       .action = "stack.deploy",
+       .target = catalog::Target::stack,
+       .help = "Stores an earlier revision as a new one, and returns its plan.",
+       .maxBody = maxRollbackBody,
+       .wireVersion = 3},
       [&m](const Request& request, const auto& body) { return rollBackStack(m, request, body); });
   routes.add<api::Deploy>(
-      {"POST",
-       "/drover/stacks/{name}/sync?dry-run:boolean&force:boolean&version:integer&resolve-image",
-       "stack.deploy", catalog::Target::stack, "Deploys the latest commit of a stack from Git.",
-       maxDeployBody},
+      {.method = "POST",
+       .pattern =
+           "/drover/stacks/{name}/sync?dry-run:boolean&force:boolean&version:integer&resolve-image",
+       .action = "stack.deploy",
+       .target = catalog::Target::stack,
+       .help = "Deploys the latest commit of a stack from Git.",
+       .maxBody = maxDeployBody,
+       .wireVersion = 3},
       [&m](const Request& request, const auto& body) {
         return m.gitSync.sync(readDeployRequest(request, body));
       });

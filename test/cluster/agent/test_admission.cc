@@ -98,7 +98,7 @@ Test(admission, who_cannot_come_in_is_told_why) {
       {without(good, "7946", "0"), 400},
       {without(good, "2377", "65536"), 400},
       {without(good, "\"wireVersion\":" + std::to_string(wireVersion), "\"wireVersion\":0"), 400},
-      {without(good, "\"oldestReader\":1", "\"oldestReader\":4"), 400},
+      {without(good, "\"oldestReader\":3", "\"oldestReader\":5"), 400},
       {without(good, "host-j", "host j"), 400},
       {without(good, "BEGIN CERTIFICATE REQUEST", "BEGIN NOTHING"), 400},
       {without(good, std::string(node('j').text()), std::string(node('i').text())), 400},
@@ -119,17 +119,18 @@ Test(admission, who_would_not_be_understood_is_told_which_side_to_update) {
   };
   std::string good = encode(requestOf());
   cr_expect_eq(refusal(good), "");
-  std::string why = refusal(without(good, "\"wireVersion\":3", "\"wireVersion\":0"));
+  std::string why = refusal(without(good, "\"wireVersion\":4", "\"wireVersion\":2"));
   cr_expect_eq(why,
-               "the cluster's droverd is too new for the joining node (wire format version 0 on "
-               "the remote node, 3 on this node); install the same release on the joining node",
+               "the cluster's droverd is too new for the joining node (wire format version 2 on "
+               "the remote node, 4 on this node); install the same release on the joining node",
                "%s", why.c_str());
-  std::string newer = without(good, "\"wireVersion\":3", "\"wireVersion\":4");
+  cr_expect_eq(refusal(without(good, "\"wireVersion\":4", "\"wireVersion\":3")), "");
+  std::string newer = without(good, "\"wireVersion\":4", "\"wireVersion\":5");
   cr_expect_eq(refusal(newer), "", "what it writes can be read");
-  why = refusal(without(newer, "\"oldestReader\":1", "\"oldestReader\":4"));
+  why = refusal(without(newer, "\"oldestReader\":3", "\"oldestReader\":5"));
   cr_expect_eq(why,
-               "the cluster's droverd is too old for the joining node (wire format version 4 on "
-               "the remote node, 3 on this node); upgrade the cluster's nodes first",
+               "the cluster's droverd is too old for the joining node (wire format version 5 on "
+               "the remote node, 4 on this node); upgrade the cluster's nodes first",
                "%s", why.c_str());
 }
 
@@ -146,16 +147,16 @@ Test(admission, who_joins_sees_first_whether_it_would_be_understood) {
   auto of = [&id](const std::string& versions) {
     return "{\"id\":\"" + id + "\"" + versions + "}";
   };
-  cr_expect_eq(decoded(of(",\"wireVersion\":4,\"oldestReader\":2")), id);
-  std::string why = decoded(of(",\"wireVersion\":4,\"oldestReader\":4"));
+  cr_expect_eq(decoded(of(",\"wireVersion\":5,\"oldestReader\":4")), id);
+  std::string why = decoded(of(",\"wireVersion\":5,\"oldestReader\":5"));
   cr_expect_eq(why,
-               "10.0.0.1:2377 runs a newer, incompatible droverd (wire format version 4 on the "
-               "remote node, 3 on this node); install the same release on this node",
+               "10.0.0.1:2377 runs a newer, incompatible droverd (wire format version 5 on the "
+               "remote node, 4 on this node); install the same release on this node",
                "%s", why.c_str());
   why = decoded(of(""));
   cr_expect_eq(why,
                "10.0.0.1:2377 runs an older, incompatible droverd (wire format version 0 on the "
-               "remote node, 3 on this node); upgrade the cluster's nodes first",
+               "remote node, 4 on this node); upgrade the cluster's nodes first",
                "%s", why.c_str());
   for (const char* wrong : {"", "[]", "{\"id\":\"x\",\"wireVersion\":1}"})
     cr_expect_eq(decoded(wrong),

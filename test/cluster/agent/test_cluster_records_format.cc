@@ -146,10 +146,8 @@ Test(cluster_records_format, what_is_said_when_a_host_joins) {
   cr_expect(read.id == node('j') && read.gossip == member().gossip);
   cr_expect_eq(read.apiPort, 2377);
   cr_expect_eq(read.name, "host-j");
-  for (const std::string version : {"1.json", "2.json"}) {
-    cr_expect_eq(decodeCluster(test::golden("join_cluster." + version), "there"), node('c').text());
-    cr_expect(joinerOf(test::golden("join_request." + version), config(), {}).id == node('j'));
-  }
+  cr_expect_eq(decodeCluster(test::golden("join_cluster.3.json"), "there"), node('c').text());
+  cr_expect(joinerOf(test::golden("join_request.3.json"), config(), {}).id == node('j'));
 
   expectLine("join_admission.json", encode(admission()));
   std::optional<Admission> admitted =

@@ -17,7 +17,7 @@ using test::node;
 
 namespace {
 
-const std::string golden = DROVER_SOURCE_DIR "/test/golden/drover.db";
+const std::string golden = DROVER_SOURCE_DIR "/test/golden/drover.4.db";
 const std::string former = DROVER_SOURCE_DIR "/test/golden/drover.";  // and its version
 
 Seed seed(char letter, const char* ip) {
@@ -61,10 +61,6 @@ struct CopyOfThen {
   std::string file = directory + "/drover.db";
 
   explicit CopyOfThen(const std::string& then = golden) {
-    if (test::writesGolden() && then == golden) {
-      writeAll(directory);
-      std::filesystem::copy_file(file, golden, std::filesystem::copy_options::overwrite_existing);
-    }
     std::filesystem::create_directory(directory);
     std::filesystem::copy_file(then, file, std::filesystem::copy_options::overwrite_existing);
   }
@@ -110,7 +106,7 @@ Test(store_format, those_of_former_versions_are_read_and_brought_up) {
       cr_expect_eq(objects.begin()->first, version == 1 ? std::string(votersKey) : "network/n1");
       store.saveObjects({{"network/n1", "slot"}});
     }
-    cr_expect_eq(ask(then.file, "PRAGMA user_version"), "4\n");
+    cr_expect_eq(ask(then.file, "PRAGMA user_version"), "5\n");
     cr_expect_eq(ask(then.file, schemaOf), ask(golden, schemaOf));
     for (const char* sealed :
          {"SELECT value FROM setting WHERE name = 'config'", "SELECT slot FROM object"})
@@ -133,7 +129,7 @@ Test(store_format, an_object_saved_without_a_value_is_deleted) {
 }
 
 Test(store_format, tables_and_their_version_are_as_they_were) {
-  CopyOfThen then;
+  CopyOfThen then(former + "5.db");
   test::TempDir parent;
   writeAll(parent / "state");
   std::string now = parent / "state/drover.db";
@@ -141,23 +137,18 @@ Test(store_format, tables_and_their_version_are_as_they_were) {
   cr_expect_eq(today, before, "%s instead of %s", today.c_str(), before.c_str());
   for (const char* number : {"PRAGMA user_version", "PRAGMA application_id"})
     cr_expect_eq(ask(now, number), ask(then.file, number), "%s", number);
-  cr_expect_eq(ask(now, "PRAGMA user_version"), "4\n");
+  cr_expect_eq(ask(now, "PRAGMA user_version"), "5\n");
   // Names of settings and counters are part of it.
   for (const char* names :
        {"SELECT name FROM setting ORDER BY 1", "SELECT name FROM counter ORDER BY 1"})
     cr_expect_eq(ask(now, names), ask(then.file, names), "%s", names);
 }
 
-Test(store_format, the_first_object_of_access_control_raises_the_version_to_5) {
-  for (const char* key : {"access/user/u1", "env/e1/network/n1"}) {
-    CopyOfThen then;
-    Store(then.directory).saveObjects({{"network/n2", "slot"}});
-    cr_expect_eq(ask(then.file, "PRAGMA user_version"), "4\n");
-    Store(then.directory).saveObjects({{key, "slot"}});
-    cr_expect_eq(ask(then.file, "PRAGMA user_version"), "5\n", "%s", key);
-    Store(then.directory).forget();
-    cr_expect_eq(ask(then.file, "PRAGMA user_version"), "4\n");
-  }
+Test(store_format, version_4_becomes_version_5) {
+  CopyOfThen then;
+  cr_expect_eq(ask(then.file, "PRAGMA user_version"), "4\n");
+  Store(then.directory).forget();
+  cr_expect_eq(ask(then.file, "PRAGMA user_version"), "5\n");
 }
 
 Test(store_format, version_5_is_read_and_stays) {

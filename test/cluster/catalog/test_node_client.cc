@@ -207,6 +207,22 @@ Test(node_client, never_says_a_change_twice) {
   cr_expect_eq(fixture.there.connections(), 3);
 }
 
+Test(node_client, does_not_call_a_node_from_before_the_previous_release) {
+  Fixture fixture;
+  fixture.answersAlways(200);
+  const auto post = [&fixture] {
+    return fixture.stage.run(
+        catalog::postToPeer(fixture.witness, fixture.other, "/drover/v1/take-name", ""));
+  };
+  fixture.other.wireVersion = cluster::wireOldestPeer - 1;
+  const NodeReply reply = post();
+  cr_expect(reply.status == 501 && !reply.done && !reply.outcomeUnknown());
+  cr_expect(reply.why().contains("on other; run \"docker drover node upgrade\""));
+  cr_expect_eq(fixture.there.connections(), 0);
+  fixture.other.wireVersion = cluster::wireOldestPeer;
+  cr_expect(post().done);
+}
+
 Test(node_client, asks_other_nodes_in_json) {
   Fixture fixture;
   fixture.answersAlways(200);

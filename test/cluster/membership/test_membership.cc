@@ -431,9 +431,9 @@ Test(membership, a_version_that_cannot_be_read_is_refused_as_a_whole_and_told_on
   cr_assert_eq(stage.told.size(), 1);
   cr_expect_eq(stage.told[0],
                "refused the peer uses version 8 of the wire format, which requires version 7 to "
-               "read; this node has version 3: upgrade this node");
+               "read; this node has version 4: upgrade this node");
   message = cluster::envelope(idOf(8));
-  message.set_version(0);
+  message.set_version(cluster::wireOldestPeer - 1);
   cr_expect_not(stage.hear(8, message));
   cr_expect_eq(stage.told.size(), 2);
 }
@@ -461,7 +461,7 @@ Test(membership, senseless_updates_are_ignored) {
          u.set_from(std::string(idOf(2).text()));
        }},
       {"suspect, says nobody", [](wire::MemberUpdate& u) { u.set_status(wire::SUSPECT); }},
-      {"a version that cannot read ours", [](wire::MemberUpdate& u) { u.set_wire_version(0); }},
+      {"a version that cannot read ours", [](wire::MemberUpdate& u) { u.set_wire_version(2); }},
   };
   for (const Case& one : cases) {
     MembershipStage stage(3);

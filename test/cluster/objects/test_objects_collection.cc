@@ -129,25 +129,6 @@ Test(object_collection, waits_for_a_member_that_does_not_respond) {
   collectOnce(stage);
 }
 
-Test(object_collection, waits_for_a_member_of_an_earlier_release) {
-  ObjectStage stage(3, 1, collectingAt(1));
-  bool isUpgraded = false;
-  stage.passes = [&](const ObjectStage::Letter& letter) {
-    uint32_t reader = letter.message.oldest_reader();
-    cr_assert_eq(reader, letter.message.object_generation() == 0 ? 1 : 2);
-    if (letter.from != 2 || isUpgraded || letter.message.version() == 1) return true;
-    ObjectStage::Letter old = letter;
-    old.message.set_version(1);
-    stage.send(old);
-    return false;
-  };
-  createAndErase(stage, "a");
-  stage.run(Time(20'000));
-  cr_expect_eq(stage[0].generation(), 0);
-  isUpgraded = true;
-  collectOnce(stage);
-}
-
 Test(object_collection, a_member_that_missed_the_erasure_does_not_bring_the_object_back) {
   for (int missed : {1, 2, 3}) {
     ObjectStage stage(3, 1, collectingAt(1));

@@ -69,7 +69,7 @@ struct Door {
     json.object().member("secret", host.agent().config().workerSecret);
     json.member("certificateRequest", cluster::makeRequest(key, id, host.agent().config().id));
     json.member("id", id.text()).member("name", "newcomer").member("ip", "127.9.9.9");
-    json.member("gossipPort", 7946).member("apiPort", 2377).member("wireVersion", 1).endObject();
+    json.member("gossipPort", 7946).member("apiPort", 2377).member("wireVersion", 3).endObject();
     std::string text = json.text();
     if (!from.empty()) text.replace(text.find(from), from.size(), to);
     return text;
@@ -86,7 +86,7 @@ struct Door {
 std::string batch(const cluster::NodeId& sender) {
   cluster::wire::Batch all;
   cluster::wire::Message& message = *all.add_messages();
-  message.set_version(1);
+  message.set_version(3);
   message.set_sender(std::string(sender.text()));
   message.mutable_gossip();
   return all.SerializeAsString();
@@ -157,7 +157,7 @@ Test(peer_api, a_request_to_join_that_makes_no_sense_is_refused) {
       {"\"gossipPort\":7946", "\"gossipPort\":70000", 400},
       {"\"apiPort\":2377", "\"apiPort\":0", 400},
       {"\"apiPort\":2377", "\"apiPort\":\"2377\"", 400},
-      {"\"wireVersion\":1", "\"wireVersion\":0", 400},
+      {"\"wireVersion\":3", "\"wireVersion\":2", 400},
       {"\"id\":\"v", "\"id\":\"V", 400},
       {"\"id\":\"v", "\"id\":\"w", 400},  // not who the request for a certificate is for
       {"BEGIN", "BEGAN", 400},
