@@ -5,7 +5,6 @@
 namespace ingress {
 namespace {
 
-// A node of an earlier release has no such record, and so counts as started.
 constexpr catalog::RecordKind<bool> startingBalancerKind{
     "balancer-starting",
     [](const cluster::NodeId&, std::string_view, std::string_view) { return std::optional(true); }};

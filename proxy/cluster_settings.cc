@@ -194,8 +194,6 @@ base::Task<> ClusterSettings::checkOnAllNodes(api::TextMap before, api::TextMap 
     const std::string node = "node " + each.node.name;
     if (each.status == 200) {
       refuseIfFailed(each.node.name, each.body);
-    } else if (each.status == 403 || each.status == 404) {
-      throw base::ApiError(409, node + " runs an earlier release of drover; upgrade it first");
     } else if (each.node.up || needsAll) {
       throw base::ApiError(503, (node + " cannot check the settings: ").append(each.why()));
     }

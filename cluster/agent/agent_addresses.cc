@@ -10,7 +10,6 @@ namespace {
 
 constexpr base::milliseconds identifyTimeout(4'000), checkAnswersEvery(20);
 
-// A node of an earlier release cannot test the address, and does not object.
 base::Task<> askToConnect(Node peer, std::string request, std::string& objection) {
   base::HttpCall call{"POST", "/drover/v1/node/connect-back", "", std::move(request)};
   try {

@@ -92,9 +92,7 @@ base::Task<std::shared_ptr<void>> Gate::beforeStart(std::string object) {
   docker::LabelPairs given = docker::requestedLabels(spec);
   const std::string label = overlay::policyLabelIn(given);
   if (!label.empty()) {
-    // A node of an earlier release does not keep the other nodes from enforcing the rules.
-    if (!context_.nodes.clustered() || !overlay_.isOn)
-      refuseIf(overlay_.localNetworks.whyNoPolicy(label));
+    refuseIf(overlay_.localNetworks.whyNoPolicy(label));
     requireValidLabels(std::move(given));
   }
   const bool isEnforcing = context_.nodes.clustered() && overlay_.isOn;

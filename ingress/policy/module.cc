@@ -3,7 +3,6 @@
 #include "base/duration.h"
 #include "base/fault.h"
 #include "base/wall_clock.h"
-#include "cluster/catalog/unknown_route.h"
 #include "ingress/policy/explanation.h"
 #include "ingress/policy/reports.h"
 
@@ -27,7 +26,6 @@ base::Task<> addFlowsOf(Module& module, cluster::Node node, ClusterFlows& flows)
     } else {
       const catalog::NodeReply reply = co_await catalog::postToPeer(
           module.c.causality, node, flowsRoute, "{}", catalog::listTimeout);
-      if (catalog::isUnknownRoute(reply)) co_return;
       reply.outcome().throwIfFailed();
       list = base::decodeJson<FlowList>(base::parseJson(reply.body));
     }

@@ -23,7 +23,6 @@ namespace ingress {
 struct MeshHost {
   std::optional<overlay::Address> v4;
   overlay::Address v6;
-  bool hasMeshPortsV6 = false;  // earlier releases have only those of IPv4
   bool operator==(const MeshHost&) const = default;
 };
 using MeshHosts = std::map<cluster::NodeId, MeshHost>;

@@ -167,8 +167,7 @@ std::set<cluster::NodeId> PortService::nodesUp() const {
 MeshHosts PortService::meshHosts() const {
   MeshHosts hosts;
   for (const auto& [id, facts] : parts_.dataPath.hosts())
-    hosts[id] = {facts.addressV4, overlay::meshAddress(parts_.nodes.clusterId(), id),
-                 facts.clients.hasTunnel};
+    hosts[id] = {facts.addressV4, overlay::meshAddress(parts_.nodes.clusterId(), id)};
   return hosts;
 }
 

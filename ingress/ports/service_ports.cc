@@ -32,7 +32,7 @@ std::optional<MeshTarget> targetOf(const ServiceTask& task, uint16_t number, int
   auto host = hosts.find(task.host);
   if (host == hosts.end() || !host->second.v4) return std::nullopt;
   if (bits == 32) return MeshTarget{*host->second.v4, number};
-  if (!host->second.hasMeshPortsV6 || ipv6AddressesOf(task).empty()) return std::nullopt;
+  if (ipv6AddressesOf(task).empty()) return std::nullopt;
   return MeshTarget{host->second.v6, number};
 }
 

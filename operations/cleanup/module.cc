@@ -3,7 +3,6 @@
 #include <algorithm>
 
 #include "base/fault.h"
-#include "cluster/catalog/unknown_route.h"
 
 namespace cleanup {
 namespace {
@@ -29,8 +28,6 @@ base::Task<> cleanUpNode(catalog::Context& c, Cleaner& cleaner, cluster::Node no
                                  (query.flag("dry-run") ? "?dry-run=1" : "?dry-run=0") +
                                  (query.flag("all") ? "&all=1" : "");
       reply = co_await catalog::postToPeer(c.causality, node, target, "{}", cleanupTimeout);
-      if (catalog::isUnknownRoute(reply))
-        throw base::ApiError(501, "it runs an earlier release of drover");
       reply.outcome().throwIfFailed();
     }
     for (api::CleanedImage& each :

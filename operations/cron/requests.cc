@@ -5,7 +5,6 @@
 #include "base/rfc3339.h"
 #include "base/wall_clock.h"
 #include "cluster/agent/environments.h"
-#include "cluster/catalog/unknown_route.h"
 #include "cluster/catalog/unprotected.h"
 
 namespace cron {
@@ -82,7 +81,6 @@ base::Task<> Requests::addRunsOn(cluster::Node node, std::string job, Runs& runs
       const catalog::NodeReply reply = co_await catalog::postToPeer(
           context_.causality, node, std::string(runsRoute) + "?job=" + job, "{}",
           catalog::listTimeout);
-      if (catalog::isUnknownRoute(reply)) co_return;
       reply.outcome().throwIfFailed();
       found = base::decodeJson<std::vector<Run>>(base::parseJson(reply.body));
     }

@@ -85,10 +85,7 @@ base::Task<> Doctor::collect(cluster::Node node, MemberFacts& member, Findings& 
     co_await catalog::receive(reply, node.http->call(std::move(call)));
   }
   const auto received = static_cast<uint64_t>(base::unixTime<base::milliseconds>());
-  if (reply.status == 403 || reply.status == 404) {
-    found.push_back(warning("node", "its version of droverd cannot run these checks",
-                            "upgrade it with \"docker drover node upgrade\""));
-  } else if (!node.self && !reply.done) {
+  if (!node.self && !reply.done) {
     found.push_back(failure("node", "the node sent no report: " + reply.why(),
                             "run \"droverd doctor\" on that host"));
   } else {

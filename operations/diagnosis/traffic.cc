@@ -197,8 +197,6 @@ base::Task<std::string> Traffic::call(cluster::Node node, std::string step, std:
   const catalog::NodeReply reply =
       co_await catalog::postToPeer(context_.causality, std::move(node), "/drover/v1/doctor/" + step,
                                    std::move(request), stepTimeout);
-  if (reply.status == 403 || reply.status == 404)
-    throw base::ApiError(501, "the node's version of droverd cannot run this check");
   if (!reply.done) throw base::ApiError(503, reply.why());
   co_return reply.body;
 }

@@ -205,11 +205,6 @@ std::string DataPath::whyNoPolicy() const {
     return "this node cannot open the state of its cluster: " + why;
   if (!parts_.nodes.clustered()) return "this host is in no cluster; run \"docker swarm init\"";
   if (!parts_.settings.spanningNetworks) return "the setting overlay_networks is off";
-  for (const cluster::Node& each : parts_.nodes.nodes()) {
-    const auto facts = hosts_.find(each.id);
-    if (!each.self && facts != hosts_.end() && !facts->second.enforcesPolicy)
-      return "node " + each.name + " runs an earlier release of drover; upgrade it first";
-  }
   return {};
 }
 

@@ -22,7 +22,6 @@ void DataPath::tellFacts() {
   own_.port = static_cast<uint16_t>(parts_.settings.wireguardPort);
   own_.addressV4 = addressV4();
   own_.mtu = usualMtu;
-  own_.enforcesPolicy = true;
   own_.dataPath = Address::parse(parts_.dataPathAddress());
   for (const cluster::Node& each : parts_.nodes.nodes()) {
     std::optional<Address> address = each.self ? dataAddressOf(each) : std::nullopt;

@@ -98,7 +98,7 @@ std::string encode(const MeshFacts& facts) {
   if (facts.dataPath) json.member("dataPath", facts.dataPath->text());
   if (!facts.parts.empty()) json.members("parts", facts.parts);
   if (facts.acceptsRouted) json.member("routed", true);
-  if (facts.enforcesPolicy) json.member("policy", true);
+  json.member("policy", true);  // nodes of wire version 3 refuse network policy without it
   json.object("clients").member("tunnel", facts.clients.hasTunnel).list("addresses");
   for (const Address& each : facts.clients.addresses) json.value(each.text());
   json.endList().list("bridges");
@@ -127,7 +127,6 @@ std::optional<MeshFacts> decodeMeshFacts(std::string_view record) {
   facts.dataPath = Address::parse(base::text(json, "dataPath"));
   facts.parts = base::texts(json, "parts");
   facts.acceptsRouted = base::isTrue(json, "routed");
-  facts.enforcesPolicy = base::isTrue(json, "policy");
   const rapidjson::Value& clients = base::child(json, "clients");
   facts.clients.hasTunnel = facts.addressV4 && base::isTrue(clients, "tunnel");
   for (const std::string& text : base::texts(clients, "addresses")) {

@@ -73,8 +73,7 @@ struct MeshFacts {
   // Where it receives container traffic, if not at its advertised address.
   std::optional<Address> dataPath = {};
   ClientFacts clients = {};
-  bool acceptsRouted = false;   // see routed_path.h
-  bool enforcesPolicy = false;  // earlier releases have no network policy
+  bool acceptsRouted = false;  // see routed_path.h
   bool operator==(const MeshFacts&) const = default;
 };
 std::string encode(const MeshFacts& facts);

@@ -3,7 +3,6 @@
 #include "base/fault.h"
 #include "base/url.h"
 #include "cluster/agent/environments.h"
-#include "cluster/catalog/unknown_route.h"
 #include "proxy/merge/log_selection.h"
 
 namespace proxy {
@@ -78,7 +77,6 @@ base::Task<std::string> KeptLogCalls::readHere(docker::Query query) {
   return store_.read(query.value("id"), std::move(selection));
 }
 
-// A node of an earlier release has kept nothing.
 base::Task<> KeptLogCalls::listOn(cluster::Node node, std::string filters, Found& found) {
   catalog::NodeReply reply;
   if (node.self) {
@@ -89,8 +87,10 @@ base::Task<> KeptLogCalls::listOn(cluster::Node node, std::string filters, Found
     if (node.up)
       reply = co_await catalog::postToPeer(context_.causality, node, target, "{}",
                                            catalog::listTimeout);
-    if (!reply.done && !catalog::isUnknownRoute(reply)) found.silent.insert(node.name);
-    if (!reply.done) co_return;
+    if (!reply.done) {
+      found.silent.insert(node.name);
+      co_return;
+    }
   }
   for (logs::KeptLog& each :
        base::decodeJson<std::vector<logs::KeptLog>>(base::parseJson(reply.body)))

@@ -3,7 +3,6 @@
 #include <algorithm>
 
 #include "access/auth/browser_session.h"
-#include "cluster/catalog/unknown_route.h"
 #include "docker/engine_state.h"
 #include "docker/protection.h"
 #include "docker/target.h"
@@ -80,7 +79,7 @@ Passage admit(Sender sender, RouteMatch match) {
       // Of the Docker API a node sends what is done on one engine. It never asks on behalf of a
       // client for what the whole cluster answers, and nothing that we do not know.
       if (route.access == Access::clients || route.access == Access::host)
-        return refused(match, 403, std::string(catalog::unknownRouteMessage));
+        return refused(match, 403, "this endpoint is not available between cluster nodes");
       return {match};
   }
   return refused(match, 403, "");

@@ -241,8 +241,7 @@ base::Task<> Rollbacks::checkSafetySnapshot(Volume volume) {
   const Worker worker = co_await site_.workers.ensure(backupNodeOf(site_, volume), volume.id);
   const std::string error = co_await errorOf(discardResult(runProgram(
       worker, words("room", std::string("path=") + storePath, site_.workers.minFree()))));
-  // The worker of an older release cannot tell.
-  if (!error.empty() && !error.contains("unknown command"))
+  if (!error.empty())
     throw std::runtime_error("cannot save the current data of volume " + volume.name +
                              " first: " + error);
 }

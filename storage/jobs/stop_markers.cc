@@ -111,7 +111,6 @@ void onRemoteStopMarker(Site& site, std::function<void()> listener) {
   onClusterMarker(site, stopMarkerPrefix, std::move(listener));
 }
 
-// The prune of an earlier release knows only the records.
 void publishStopMarkers(Site& site) {
   std::vector<StopMarker> markers = leftLocalStopMarkers(site, {});
   std::ranges::move(

@@ -1,7 +1,6 @@
 #include "storage/worker/peers.h"
 
 #include "base/json.h"
-#include "cluster/catalog/unknown_route.h"
 
 namespace storage {
 namespace {
@@ -42,8 +41,6 @@ base::Task<std::string> Peers::call(std::string node, std::string operation, std
   catalog::NodeReply reply = co_await catalog::postToPeer(
       causality_, peer, "/drover/v1/storage/" + operation, std::move(request), timeout);
   if (reply.done) co_return std::move(reply.body);
-  if (catalog::isUnknownRoute(reply) || reply.why() == "page not found")
-    throw base::ApiError(409, "node " + peer.name + " does not support this; upgrade its droverd");
   throw base::ApiError(reply.status ? reply.status : 503, reply.why());
 }
 

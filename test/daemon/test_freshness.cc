@@ -94,7 +94,7 @@ Test(freshness, what_was_made_or_removed_a_moment_ago_is_seen) {
   cr_expect_not(holds(pair.one.get(all), "/more"));
 }
 
-// As an older droverd, or one behind a filter that lets no UDP through.
+// As a node behind a filter that lets no UDP through.
 Test(freshness, a_node_that_does_not_answer_is_asked_over_http_and_left_alone_for_a_while) {
   Watched pair;
   pair.two.agent().answerFreshness(nullptr);

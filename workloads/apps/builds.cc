@@ -4,7 +4,6 @@
 
 #include "base/url.h"
 #include "base/wall_clock.h"
-#include "cluster/catalog/unknown_route.h"
 #include "labels/quantity.h"
 #include "labels/update_labels.h"
 
@@ -93,9 +92,7 @@ base::Task<> Builds::assign(BuildJob job, std::string lostBuilder) {
     } else {
       const catalog::NodeReply reply =
           co_await catalog::postToPeer(c_.causality, node, Builder::route, base::encodeJson(job));
-      accepted = catalog::isUnknownRoute(reply)
-                     ? base::Status::failed("it runs an earlier release of drover")
-                     : reply.outcome();
+      accepted = reply.outcome();
     }
     if (accepted.ok()) co_return;
     refusals += "\n" + node.name + ": " + accepted.why();

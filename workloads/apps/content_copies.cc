@@ -95,8 +95,6 @@ base::Task<std::string> ContentCopies::call(cluster::Node node, std::string oper
   post.maxAnswer = docker::maxPackBytes;
   catalog::NodeReply reply = co_await site_.context.nodeClient.call(node, std::move(post));
   if (reply.done) co_return std::move(reply.body);
-  if (reply.status == 403 || reply.status == 404)
-    throw base::ApiError(501, "node " + node.name + " cannot receive mounted files; upgrade it");
   throw base::ApiError(catalog::refusalOf(reply).code(), "node " + node.name + ": " + reply.why());
 }
 

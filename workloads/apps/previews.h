@@ -1,8 +1,7 @@
 #pragma once
 
 // Runs on the leader. It lists the branches of each stack that has previews, deploys them as stacks
-// of their own, and removes those with their volumes. A preview does not poll by itself, so a
-// leader of an earlier release, which would not confine it, deploys none of its commits.
+// of their own, and removes those with their volumes. A preview does not poll by itself.
 
 #include <map>
 #include <set>

@@ -2,8 +2,6 @@
 
 #include <utility>
 
-#include "cluster/catalog/unknown_route.h"
-
 namespace hooks {
 namespace {
 
@@ -55,11 +53,7 @@ base::Task<> TestEvents::sendFromOtherNodes(std::string name) {
     const catalog::NodeReply reply =
         co_await catalog::postToPeer(c_.causality, node, nodeTestRoute, body, nodeTestTimeout);
     if (reply.done) continue;
-    throw base::ApiError(
-        502, ("node " + node.name)
-                 .append(" cannot send to this target: ")
-                 .append(catalog::isUnknownRoute(reply) ? "it runs an earlier release of drover"
-                                                        : reply.why()));
+    throw base::ApiError(502, "node " + node.name + " cannot send to this target: " + reply.why());
   }
 }
 

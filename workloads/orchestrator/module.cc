@@ -105,9 +105,6 @@ Module::Module(catalog::Context& c, scheduler::Module& placement, volumes::Modul
     };
     return layerExports.read(request.object, {number("offset"), number("length")});
   });
-  // Nodes of earlier releases use this route, and promise to move only labeled containers.
-  c.routes.addForNodes("POST", "/drover/v1/rebalance",
-                       [this](const auto&) { return rebalancing.runHere({}); });
   c.routes.addForNodes("POST", Rebalancing::leaderRoute, [this](const auto& request) {
     return rebalancing.runHere(parseRebalanceSelection(docker::parseQuery(request.body)));
   });

@@ -6,7 +6,6 @@
 #include "base/url.h"
 #include "base/utf8.h"
 #include "cluster/catalog/container_spec.h"
-#include "cluster/catalog/unknown_route.h"
 #include "docker/create_type.h"
 #include "docker/image_content.h"
 #include "docker/merge_json.h"
@@ -206,10 +205,6 @@ base::Task<std::string> ContainerEdits::apply(Edit edit) {
   if (!leader || leader->self) co_return co_await applyHere(std::move(edit));
   const catalog::NodeReply reply = co_await catalog::postToPeer(
       c_.causality, *leader, editRoute, base::encodeJson(edit), longestEdit);
-  if (catalog::isUnknownRoute(reply))
-    throw base::ApiError(503, "the leader, node " + leader->name +
-                                  ", runs an older droverd that cannot recreate containers; "
-                                  "upgrade that node first");
   if (reply.status == 0)
     throw base::ApiError(503, "the leader, node " + leader->name +
                                   ", did not respond; unless it completes the change, the "

@@ -4,7 +4,6 @@
 
 #include "base/wall_clock.h"
 #include "cluster/catalog/retiring_name.h"
-#include "cluster/catalog/unknown_route.h"
 #include "docker/short_id.h"
 #include "labels/update_labels.h"
 #include "workloads/orchestrator/move/revival.h"
@@ -14,9 +13,6 @@ namespace rollouts {
 namespace {
 
 constexpr const char* rolloutRoute = "/drover/v1/rollouts";
-// A build that lacks one of these routes would take its step for another one.
-constexpr const char* startRoute = "/drover/v1/rollouts/start";
-constexpr const char* cancelRoute = "/drover/v1/rollouts/cancel";
 constexpr const char* observeRoute = "/drover/v1/rollouts/observe";
 constexpr std::chrono::seconds observeTimeout(30);
 constexpr std::chrono::hours outcomesKeptFor(1);
@@ -57,7 +53,9 @@ Rollouts::Rollouts(catalog::Context& c, ingress::Module& ingress,
   c.feed.on(catalog::containerKind, {[this](const auto& record) {
               if (isInRollout(record.name, record.value)) controller_.wake();
             }});
-  for (const char* route : {rolloutRoute, startRoute, cancelRoute})
+  // Nodes of wire version 3 send two of the steps to paths of their own.
+  for (const char* route :
+       {rolloutRoute, "/drover/v1/rollouts/start", "/drover/v1/rollouts/cancel"})
     c.routes.addForNodes("POST", route,
                          [this](const auto& request) { return servePeer(request.body); });
   c.routes.addForNodes("POST", observeRoute,
@@ -115,7 +113,6 @@ base::Task<Predecessor> Rollouts::observe(cluster::Node node, std::string contai
   const Predecessor unobserved{std::move(container)};
   const catalog::NodeReply reply = co_await catalog::postToPeer(
       c_.causality, node, observeRoute, base::encodeJson(unobserved), observeTimeout);
-  if (catalog::isUnknownRoute(reply)) co_return unobserved;
   if (!reply.done) throw base::ApiError(503, "cannot check the container's ports: " + reply.why());
   co_return base::decodeJson<Predecessor>(base::parseJson(reply.body));
 }
@@ -139,13 +136,8 @@ base::Task<> Rollouts::cancelUpdate(cluster::Node node, std::string container) {
 
 base::Task<bool> Rollouts::ask(cluster::Node node, Step step) {
   if (node.self) co_return co_await serve(std::move(step));
-  const char* route = step.name == "cancel"  ? cancelRoute
-                      : step.name == "start" ? startRoute
-                                             : rolloutRoute;
   const catalog::NodeReply reply = co_await catalog::postToPeer(
-      c_.causality, std::move(node), route, base::encodeJson(step), longestRollout);
-  // A node of an earlier release has no rollouts.
-  if (catalog::isUnknownRoute(reply)) co_return false;
+      c_.causality, std::move(node), rolloutRoute, base::encodeJson(step), longestRollout);
   if (!reply.done) catalog::refusalOf(reply).throwIfFailed();
   co_return base::isTrue(base::parseJson(reply.body), "Deferred");
 }

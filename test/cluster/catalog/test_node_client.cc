@@ -203,7 +203,7 @@ Test(node_client, never_says_a_change_twice) {
   fixture.start();
   cr_expect_eq(fixture.there.connections(), 2);
   fixture.stage.run(
-      catalog::postToPeer(fixture.witness, fixture.other, "/drover/v1/rebalance", ""));
+      catalog::postToPeer(fixture.witness, fixture.other, "/drover/v1/rebalance/selected", ""));
   cr_expect_eq(fixture.there.connections(), 3);
 }
 
@@ -240,10 +240,10 @@ Test(node_client, tells_other_nodes_what_we_have_seen_if_there_is_anything) {
   Fixture fixture;
   fixture.answersAlways(200);
   fixture.stage.run(
-      catalog::postToPeer(fixture.witness, fixture.other, "/drover/v1/rebalance", ""));
+      catalog::postToPeer(fixture.witness, fixture.other, "/drover/v1/rebalance/selected", ""));
   cr_expect_eq(fixture.there.lastHead().find("Drover-Seen"), std::string::npos);
   fixture.witness.saw = "what";
   fixture.stage.run(
-      catalog::postToPeer(fixture.witness, fixture.other, "/drover/v1/rebalance", ""));
+      catalog::postToPeer(fixture.witness, fixture.other, "/drover/v1/rebalance/selected", ""));
   cr_expect_neq(fixture.there.lastHead().find("\r\nDrover-Seen: what\r\n"), std::string::npos);
 }

@@ -19,7 +19,7 @@ Test(client_sources, only_nodes_that_both_have_the_tunnel_use_it) {
                       .clients = {true}};
   nodes[node('b')] = nodes[node('a')];
   nodes[node('b')].addressV4 = address("169.254.200.2");
-  // The record of an earlier release.
+  // A node without the tunnel.
   nodes[node('c')] = *overlay::decodeMeshFacts(R"({"mtu":1500,"addressV4":"169.254.200.3"})");
   const auto destination = [&](char from, const char* to, bool keepsSource = true) {
     ingress::Targets targets;

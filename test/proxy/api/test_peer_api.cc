@@ -102,13 +102,20 @@ Test(peer_api, strangers_may_ask_for_the_cluster_and_to_join_and_for_nothing_els
   said = door.ask("POST", "/drover/v1/join", "{}");
   cr_expect(said.starts_with("403 ") && holds(said, "join token"), "%s", said.c_str());
   const std::pair<const char*, const char*> others[] = {
-      {"POST", "/drover/v1/messages"},     {"GET", "/drover/v1/published"},
-      {"POST", "/drover/v1/node"},         {"POST", "/drover/v1/images/fetch"},
-      {"POST", "/drover/v1/rebalance"},    {"POST", "/drover/v1/take-name"},
-      {"POST", "/drover/v1/volumes/move"}, {"POST", "/drover/v1/volumes/take"},
-      {"GET", "/containers/json"},         {"GET", "/_ping"},
-      {"POST", "/swarm/leave?force=1"},    {"GET", "/drover/v1/else"},
-      {"POST", "/containers/create"},      {"POST", "/drover/v1/objects/lack"},
+      {"POST", "/drover/v1/messages"},
+      {"GET", "/drover/v1/published"},
+      {"POST", "/drover/v1/node"},
+      {"POST", "/drover/v1/images/fetch"},
+      {"POST", "/drover/v1/rebalance/selected"},
+      {"POST", "/drover/v1/take-name"},
+      {"POST", "/drover/v1/volumes/move"},
+      {"POST", "/drover/v1/volumes/take"},
+      {"GET", "/containers/json"},
+      {"GET", "/_ping"},
+      {"POST", "/swarm/leave?force=1"},
+      {"GET", "/drover/v1/else"},
+      {"POST", "/containers/create"},
+      {"POST", "/drover/v1/objects/lack"},
       {"POST", "/drover/v1/observation"},
   };
   size_t before = door.host.engine.asked.size();
@@ -265,6 +272,6 @@ Test(peer_api, what_takes_a_name_has_to_be_a_container_of_ours) {
 
 Test(peer_api, a_round_of_moves_tells_that_there_was_nothing_to_move) {
   Door door(true);
-  std::string said = door.ask("POST", "/drover/v1/rebalance");
+  std::string said = door.ask("POST", "/drover/v1/rebalance/selected");
   cr_expect_eq(said, "200 {\"Moved\":[],\"Failed\":[]}", "%s", said.c_str());
 }

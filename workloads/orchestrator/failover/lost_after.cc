@@ -10,7 +10,7 @@ namespace {
 
 // By node ID, in milliseconds.
 constexpr catalog::ObjectKind<std::string> lostAfterKind = catalog::textKind("lost-after/");
-// Each node that honors these objects publishes this record.
+// Nodes of wire version 3 use these objects only if every node has this record.
 constexpr const char* honorsLostAfter = "honors-lost-after";
 
 }  // namespace
@@ -19,11 +19,10 @@ LostAfter::LostAfter(const catalog::Runtime& runtime, catalog::ObjectStore& stor
                      cluster::Records& records)
     : runtime_(runtime),
       store_(store),
-      records_(records),
       controller_(runtime, {.name = "lost-after", .resync = std::chrono::minutes(5)},
                   [this] { return reconcile(); }) {
   runtime.feed.onMembership(
-      {[this](const cluster::Endpoint&) { records_.put(honorsLostAfter, "1"); }, nullptr});
+      {[&records](const cluster::Endpoint&) { records.put(honorsLostAfter, "1"); }, nullptr});
 }
 
 base::milliseconds LostAfter::of(const cluster::NodeId& node) const {
@@ -46,21 +45,10 @@ base::milliseconds LostAfter::ownLabel() const {
   return {};
 }
 
-// Such a node would not wait if it became the leader.
-bool LostAfter::hasOlderNode() const {
-  return std::ranges::any_of(runtime_.nodes.nodes(), [this](const cluster::Node& each) {
-    return each.complete && !records_.find(each.id, honorsLostAfter);
-  });
-}
-
 base::Task<> LostAfter::reconcile() {
   if (!runtime_.leadership.hasQuorum()) co_return;
   const cluster::NodeId self = runtime_.nodes.self();
-  const base::milliseconds label = ownLabel();
-  const base::milliseconds wanted =
-      label.count() > 0 && !hasOlderNode() ? label : base::milliseconds(0);
-  if (wanted != label)
-    runtime_.log.warn("io.drover.lost-after has no effect until all nodes are upgraded");
+  const base::milliseconds wanted = ownLabel();
   if (wanted != of(self) || wanted > unconfirmed_) {
     unconfirmed_ = std::min(unconfirmed_, wanted);
     const auto set = [wanted](std::optional<std::string>& stored) {

@@ -25,11 +25,9 @@ class LostAfter {
  private:
   base::Task<> reconcile();
   base::milliseconds ownLabel() const;
-  bool hasOlderNode() const;
 
   catalog::Runtime runtime_;
   catalog::ObjectStore& store_;
-  cluster::Records& records_;
   // A write that timed out may still take effect, so own() is at most the lowest that was tried.
   // A process that has just started may have been cut off for long, so its first write counts too.
   base::milliseconds unconfirmed_{0};

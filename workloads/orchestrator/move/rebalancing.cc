@@ -68,10 +68,6 @@ base::Task<base::HttpReply> Rebalancing::run(RebalanceSelection selection, std::
   catalog::NodeReply told = co_await catalog::postToPeer(
       parts_.causality, std::move(*leader), leaderRoute, selection.query(), passedOnTimeout);
   told.throwFault();
-  if (told.status == 403 || told.status == 404)
-    throw base::ApiError(503, "cannot rebalance: the leader, node " + told.node.name +
-                                  ", runs an older droverd that would move containers without "
-                                  "the label; upgrade that node first");
   reply = {told.status, std::move(told.head), std::move(told.body)};
   co_return reply;
 }

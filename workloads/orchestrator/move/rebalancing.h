@@ -44,8 +44,7 @@ class Rebalancing {
   // either way.
   Rebalancing(Parts parts, base::milliseconds every);
 
-  // Where the leader accepts a selection. Earlier releases do not have this route; on theirs they
-  // would ignore the selection and move every container.
+  // Where the leader accepts a selection.
   static constexpr const char* leaderRoute = "/drover/v1/rebalance/selected";
 
   // Has the leader move containers until the load is even. The response lists the moves.

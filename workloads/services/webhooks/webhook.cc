@@ -100,7 +100,6 @@ std::string encode(const Webhook& hook) {
   if (hook.isRestricted) json.member("Restricted", true);
   if (hook.action == Webhook::Action::sync)
     return json.member("Action", "sync").member("Stack", hook.stack).endObject().text();
-  // An older node skips an action that it does not know.
   if (hook.action == Webhook::Action::scalePool) {
     json.member("Action", "scale-pool").member("Pool", hook.pool);
   } else {
