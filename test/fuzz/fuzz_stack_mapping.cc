@@ -22,7 +22,6 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
       each.second.files = apps::withChangedFiles(
           {}, {}, apps::filesAt(project.files, docker::resolvePath("", each.second.name)),
           [](auto&&...) {});
-    paths.usesConfigsOnly = size % 3 == 0;
     apps::layOut(paths, {}, [size](const std::string&) { return size % 3 == 1; });
     content.specs = apps::mapProject("st", model.json(), project, paths).specs;
   } catch (const base::ApiError& error) {

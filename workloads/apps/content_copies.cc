@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/digest.h"
+#include "cluster/wire_version.h"
 #include "workloads/apps/model/data_changes.h"
 #include "workloads/apps/model/json_edit.h"
 #include "workloads/services/spec/task_files.h"
@@ -10,9 +11,6 @@
 namespace apps {
 namespace {
 
-// Its presence says that a node can store and mount trees. A node that is restarted with an earlier
-// release does not publish it again.
-constexpr const char* stackFilesRecord = "stack-files";
 constexpr size_t holdersPerStack = 2, namesPerRequest = 2000;
 constexpr std::chrono::minutes treesLeasedFor(10), copiesCheckedEvery(10), operationTimeout(15);
 // An object that was never seen in use may belong to a cluster that is about to be restored.
@@ -37,9 +35,10 @@ ContentCopies::ContentCopies(Site site, Stacks& stacks, const std::string& state
     noteRemovals();
     controller_.wake();
   });
-  context.feed.onMembership(
-      {[&context](const cluster::Endpoint&) { context.records.put(stackFilesRecord, "{}"); },
-       nullptr});
+  context.feed.onMembership({[&context](const cluster::Endpoint&) {
+                               context.records.put(std::string(cluster::stackFilesRecord), "{}");
+                             },
+                             nullptr});
   context.warnings.emplace_back([this] { return warnings(); });
   context.routes.addForNodes("POST", "/drover/v1/stack-files/{operation}",
                              [this](const catalog::ApiRequest& request) {
@@ -51,22 +50,11 @@ ContentCopies::ContentCopies(Site site, Stacks& stacks, const std::string& state
 
 // ---- nodes
 
-std::vector<std::string> ContentCopies::earlierNodes() const {
-  std::vector<std::string> names;
-  for (const cluster::Node& each : site_.context.nodes.nodes()) {
-    // A node that has published nothing yet may be of any release.
-    if (!each.self && each.complete && !site_.context.records.find(each.id, stackFilesRecord))
-      names.push_back(each.name);
-  }
-  return names;
-}
-
 // The order changes little when a node comes or goes (rendezvous hashing).
 std::vector<cluster::Node> ContentCopies::ranked(const std::string& stack) const {
   std::map<std::string, cluster::Node> byRank;
   for (cluster::Node& each : site_.context.nodes.nodes()) {
-    if (!each.up || (!each.self && !site_.context.records.find(each.id, stackFilesRecord)))
-      continue;
+    if (!each.up) continue;
     std::string rank = base::sha256(std::string(each.id.text()) + stack);
     byRank.emplace(std::move(rank), std::move(each));
   }

@@ -23,8 +23,6 @@ class ContentCopies {
   ContentCopies(Site site, Stacks& stacks, const std::string& stateDir);
 
   ContentStore store(const std::string& stack) const { return {root_, stack}; }
-  // Returns the names of the nodes whose droverd is too old to receive mounted files.
-  std::vector<std::string> earlierNodes() const;
 
   // Keeps other work on the stack's files on this node waiting while the result exists. The pointer
   // is shared only so that it can outlive this object.

@@ -60,24 +60,6 @@ bool isMissingFile(const MountedPath& path, const MountedPaths& paths, const Sta
   });
 }
 
-// Earlier releases mounted each file as a config that everybody could read, and made scripts
-// executable. Returns the local files that would lose one of these permissions.
-Names narrowedFiles(const MountedPath& path, const StackSpecs& live) {
-  Names names;
-  for (const auto& [service, target] : path.targets) {
-    if (!live.services.contains(service)) continue;
-    const JsonEdit spec(live.services.at(service));
-    for (const services::TaskFile& file : services::filesOf(spec["TaskTemplate.ContainerSpec"])) {
-      const std::optional<std::string> below = docker::pathBelow(file.target, target);
-      const auto local = below ? path.files.find(*below) : path.files.end();
-      if (local == path.files.end() || !local->second.isFile()) continue;
-      if ((file.mode & ~local->second.mode & 05U) != 0)
-        names.insert(docker::escapeWord(docker::childPath(path.name, *below)));
-    }
-  }
-  return names;
-}
-
 // Returns the longest of the given paths that is the file or a directory above it.
 std::optional<std::string> choiceFor(const std::string& file,
                                      const std::vector<std::string>& given) {
@@ -180,30 +162,6 @@ bool MountPlanner::hasSubpaths(const std::string& volume) const {
                              [this](const auto& each) { return delivery_.hasSubpaths(each); });
 }
 
-// A stack that has trees already does not go back to configs, which would hide its data.
-void MountPlanner::chooseConfigs(const docker::ComposeProject& project, MountedPaths& paths,
-                                 Draft& draft) const {
-  const std::vector<std::string> earlier = copies_.earlierNodes();
-  if (earlier.empty() || !treesIn(stacks_.live(draft.stack.name).specs).empty()) return;
-  const std::string cause = "node " + earlier.front() + " runs an earlier release of drover";
-  const std::string directory = docker::directoryOf(project.composeFiles.front());
-  for (const auto& each : paths.byPosition) {
-    const MountedPath& path = each.second;
-    const docker::Files sent = filesAt(project.files, docker::resolvePath(directory, path.name));
-    const bool isSent = std::ranges::all_of(path.files, [&sent](const auto& entry) {
-      return entry.second.isDirectory() || sent.contains(entry.first);
-    });
-    if (!isSent || (path.isLabeled && path.isFile()))
-      throw base::ApiError(409, "cannot mount " + path.name + ": " + cause +
-                                    ", which mounts only 512 KiB in 256 read-only files, and no "
-                                    "links; upgrade that node first");
-    if (!path.isFile() && !sent.empty())
-      draft.plan.warnings.push_back(cause + ", so each file of " + path.name +
-                                    " is mounted by itself, and other mounts of it are not shared");
-  }
-  paths.usesConfigsOnly = true;
-}
-
 // A new volume gets a copy of the local files, which is the data only if they are what the service
 // has been using, and if nothing writes them any more.
 void MountPlanner::checkNewVolumes(const MountedPaths& paths, const StackSpecs& live,
@@ -283,11 +241,9 @@ base::Task<> MountPlanner::map(const DeployRequest& request, const docker::Compo
   MountedPaths paths = co_await sources_.read(request, project, model.json(), draft);
   held.release();
   if (draft.stack.revisions.empty()) co_await findOuterVolumes(request.stack, paths);
-  chooseConfigs(project, paths, draft);
-  layOut(paths, {}, [&paths](const std::string&) { return !paths.usesConfigsOnly; });
+  layOut(paths, {}, [](const std::string&) { return true; });
   const Names separate = co_await separateVolumes(request.stack, paths);
-  layOut(paths, separate,
-         [&](const std::string& volume) { return !paths.usesConfigsOnly && hasSubpaths(volume); });
+  layOut(paths, separate, [this](const std::string& volume) { return hasSubpaths(volume); });
   const StackSpecs live = stacks_.live(request.stack).specs;
   const StoredMounts earlier = draft.stack.revisions.empty()
                                    ? StoredMounts()
@@ -297,11 +253,6 @@ base::Task<> MountPlanner::map(const DeployRequest& request, const docker::Compo
                           [this](const auto& each) { return delivery_.hasSubpaths(each.id); });
   for (const auto& each : paths.byPosition) {
     const MountedPath& path = each.second;
-    for (const std::string& name : paths.usesConfigsOnly ? Names() : narrowedFiles(path, live))
-      draft.plan.needsForce.push_back(
-          name +
-          " gets its local mode, with which not every user can read or run it as before; "
-          "change the mode with chmod, or give --force");
     const bool losesFiles =
         path.hasVanished || (!hasOwnFiles(path.files) && !earlier.listings.contains(path.name) &&
                              replacesContent(path, live, earlier));
@@ -382,10 +333,6 @@ base::Task<> MountPlanner::checkVolume(const DeployRequest& request, MergeJob jo
 base::Task<> MountPlanner::check(const DeployRequest& request, const StackSpecs& live,
                                  Draft& draft) {
   const StackSpecs& wanted = draft.content.specs;
-  if (const auto earlier = copies_.earlierNodes(); !earlier.empty() && !treesIn(wanted).empty())
-    throw base::ApiError(409, "node " + earlier.front() +
-                                  " runs an earlier release of drover, which cannot mount the "
-                                  "files of this revision; upgrade that node first");
   const bool restoresData = draft.revision.restores.has_value();
   if (restoresData && !(request.keepLive.empty() && request.useLocal.empty()))
     throw base::ApiError(400,

@@ -30,8 +30,6 @@ class MountPlanner {
 
  private:
   bool hasSubpaths(const std::string& volume) const;
-  void chooseConfigs(const docker::ComposeProject& project, MountedPaths& paths,
-                     Draft& draft) const;
   void checkNewVolumes(const MountedPaths& paths, const StackSpecs& live, Draft& draft) const;
   base::Task<> findOuterVolumes(const std::string& stack, MountedPaths& paths);
   base::Task<Names> separateVolumes(const std::string& stack, const MountedPaths& paths);

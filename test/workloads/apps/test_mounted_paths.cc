@@ -14,7 +14,7 @@ struct BindProject {
   // The mounts of each service, in Compose's short form.
   std::map<std::string, std::vector<std::string>> services;
   docker::Files files = {};
-  bool hasSubpaths = true, usesConfigsOnly = false;
+  bool hasSubpaths = true;
   std::set<std::string> separate = {};
 
   apps::MappedProject map() const {
@@ -36,7 +36,6 @@ struct BindProject {
       each.second.files = apps::withChangedFiles(
           {}, {}, apps::filesAt(files, docker::resolvePath("app", each.second.name)),
           [](auto&&...) {});
-    paths.usesConfigsOnly = usesConfigsOnly;
     apps::layOut(paths, separate, [this](const std::string&) { return hasSubpaths; });
     return apps::mapProject("st", model.json(), project, paths);
   }
@@ -102,9 +101,6 @@ Test(mounted_paths, keys_and_env_files_are_never_configs) {
                        {"app/d/.env", "B=2"},
                        {"app/plain", "x"}}};
   cr_expect(project.map().specs.secrets.size() == 2 && project.map().specs.configs.size() == 1);
-  project.usesConfigsOnly = true;
-  cr_expect(project.map().specs.secrets.size() == 3 && project.map().specs.configs.size() == 1);
-  cr_expect(project.mountsOf("a") == "/d=tmpfs" && project.map().trees.empty());
 }
 
 Test(mounted_paths, edited_files_keep_the_modes_and_links_of_the_listing) {

@@ -36,7 +36,6 @@ class BindMapper {
         binds_(binds) {}
 
   void map() {
-    if (mapping_.paths.usesConfigsOnly) return mapToConfigs();
     if (path_.form != MountedPath::Form::content) {
       mountData(path_, target_, isReadOnly_);
     } else if (path_.isFile()) {
@@ -167,14 +166,13 @@ class BindMapper {
     if (content == sent_.end() || file.size == 0 || file.size > maxFileAsConfig ||
         !docker::fileEntry(content->second, 0, [](auto&&...) {}).hasSameContent(file))
       return mountContent();
-    mountConfig("", content->second, file);
+    mountConfig(content->second, file);
   }
 
-  void mountConfig(const std::string& below, const std::string& content,
-                   const docker::TreeEntry& entry) {
-    const std::string source = source_ + "/" + (below.empty() ? "" : "/" + below);
+  void mountConfig(const std::string& content, const docker::TreeEntry& entry) {
+    const std::string source = source_ + "/";
     const std::string path = docker::resolvePath("", source).value_or(source);
-    const std::string target = "/" + docker::childPath(plainTarget(target_), below);
+    const std::string target = "/" + plainTarget(target_);
     const std::string name = mapping_.stack.substr(0, 30) + "_" +
                              objectNameFrom(target.substr(target.rfind('/') + 1), 24) + "-" +
                              base::sha256(mapping_.stack + "/" + path).substr(0, 8);
@@ -186,39 +184,8 @@ class BindMapper {
     const DataNames& names = dataKinds[isSecret ? 0 : 1];
     JsonEdit data;
     data.setText("Name", name).setLabels("Labels", mapping_.labelsOf(Json()));
-    if (content.empty())
-      mapping_.warn(service_, target + " gets a newline, because a config cannot be empty");
-    mapping_.result.specs.data(names.kind)[name] = {data.text(), content.empty() ? "\n" : content};
+    mapping_.result.specs.data(names.kind)[name] = {data.text(), content};
     binds_.files.push_back({&names, name, target, withOwner(entry)});
-  }
-
-  // The specs of the previous release, so that a deploy during an upgrade replaces no task.
-  void mapToConfigs() {
-    size_t files = 0;
-    for (const auto& [below, content] : sent_) {
-      const auto entry = path_.files.find(below);
-      if (below.ends_with(".gitkeep") || path_.files.empty()) continue;
-      const bool isProgram =
-          content.starts_with("#!") || (entry != path_.files.end() && entry->second.isFile() &&
-                                        (entry->second.mode & 0100U) != 0);
-      mountConfig(below, content, {.mode = isProgram ? 0555U : 0444U});
-      files++;
-    }
-    if (files > 0 && !isReadOnly_)
-      mapping_.warn(service_, "the files of " + source_ + " are read-only in a stack");
-    if (path_.isFile()) return;
-    if (files > 0 && isReadOnly_) {
-      // Hides the image's own files, as the bind mount would.
-      binds_.mounts
-          .emplace_back(R"({"Type":"tmpfs","TmpfsOptions":{"SizeBytes":1048576,"Mode":493}})")
-          .setText("Target", target_);
-      return;
-    }
-    JsonEdit& mount =
-        binds_.mounts.emplace_back(volumeMount(path_.ownVolume, target_, isReadOnly_));
-    if (files > 0) mount.setFlag("VolumeOptions.NoCopy", true);
-    mapping_.warn(service_,
-                  "new files in " + source_ + " are kept in the volume " + path_.ownVolume);
   }
 
   Mapping& mapping_;

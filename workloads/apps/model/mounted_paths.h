@@ -48,8 +48,6 @@ struct MountedPaths {
   std::string directory;
   std::map<std::string, MountedPath> byPosition = {};
   std::string salt = "-";  // of the trees
-  // Every file becomes a config, as nodes of earlier releases require.
-  bool usesConfigsOnly = false;
 
   // Returns a path that is the same for all spellings of a source, and that is below the position
   // of each directory above it.
