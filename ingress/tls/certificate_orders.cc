@@ -12,6 +12,7 @@
 #include "base/offload.h"
 #include "base/status.h"
 #include "ingress/tls/certificates.h"
+#include "ingress/tls/migrations.h"
 
 namespace ingress {
 namespace {
@@ -43,10 +44,7 @@ std::optional<CertificateOrders::Order> decodeOrder(std::string_view,
                                  stored.index,
                                  text("Server")};
   order.issued = {text("IssuedBy"), text("IssuedDigest"), seconds("IssuedAt")};
-  // Earlier versions did not record the server, which may have been a staging server.
-  if (order.state == "valid" && order.issued.server.empty())
-    order.issued = {"unknown", "", order.notBefore - againAfter};
-  return order;
+  return migratedOrder(std::move(order));
 }
 
 std::string encodeOrder(const CertificateOrders::Order& order) {

@@ -5,8 +5,8 @@
 namespace storage {
 namespace {
 
-// Earlier releases recorded the first for every volume with a device.
-constexpr uint64_t unrecordedIdentity = 1, unstableIdentity = 2;
+// The value 1 is reserved (storage/model/migrations.cc).
+constexpr uint64_t unstableIdentity = 2;
 
 std::optional<LossCause> causeOfOtherDirectory(const Volume& volume, const VolumeStatus& status,
                                                const HomeFacts& facts) {
@@ -47,7 +47,7 @@ std::optional<LossCause> causeOfLoss(const Volume& volume, const VolumeStatus& s
   if (volume.policy.isShared) return std::nullopt;
   if (!facts.exists) return LossCause::missing;
   if (volume.loss && volume.loss->isFinal) return LossCause::emptied;
-  const bool isRecorded = status.identity != 0 && status.identity != unrecordedIdentity;
+  const bool isRecorded = status.identity != 0;
   if (!isRecorded && (volume.loss || (facts.isGivenBack && facts.isEmpty)))
     return LossCause::replaced;
   if (!isRecorded) return std::nullopt;

@@ -26,13 +26,9 @@ VolumeStatus inEpoch(const VolumeStatus& status, uint64_t epoch) {
   return next;
 }
 
-void followTarget(VolumeStatus& status, const Volume& volume, const std::string& target,
-                  int64_t now) {
+void followTarget(VolumeStatus& status, const std::string& target, int64_t now) {
   if (status.target == target) return;
-  // Earlier releases did not record the target.
-  const bool isSame = status.target.empty() && volume.initializedTargets.contains(target);
   status.target = target;
-  if (isSame) return;
   status.targetSince = now;
   status.lastBackup = status.lastTargetCheck = status.lastDrill = 0;
   status.errors.erase(activity::targetCheck);

@@ -57,8 +57,7 @@ VolumeStatus durablePart(VolumeStatus status);
 // Returns the status with which a new epoch begins.
 VolumeStatus inEpoch(const VolumeStatus& status, uint64_t epoch);
 // Forgets what the status says of another target than the one with this ID.
-void followTarget(VolumeStatus& status, const Volume& volume, const std::string& target,
-                  int64_t now);
+void followTarget(VolumeStatus& status, const std::string& target, int64_t now);
 // Whether a worker has failed for lack of space.
 bool isDiskFullError(std::string_view error);
 // Returns why a restore might not find what the volume's labels promise, or an empty string.

@@ -8,6 +8,7 @@
 #include "base/offload.h"
 #include "base/private_file.h"
 #include "base/wall_clock.h"
+#include "storage/model/migrations.h"
 #include "storage/model/target.h"
 
 namespace storage {
@@ -63,13 +64,15 @@ Reports::Reports(catalog::Context& context, const Directory& volumes, const Peer
 }
 
 VolumeStatus Reports::of(const Volume& volume) const {
-  VolumeStatus status = newestOf(volume);
-  if (status.epoch != volume.epoch) status = inEpoch(status, volume.epoch);
+  std::string target;
   for (const auto& [id, name] : targetNames_) {
-    // A home that is down gets no further time for its first backup.
-    if (name == volume.policy.backupTarget && status.target != id)
-      followTarget(status, volume, id, peers_.isUp(volume.home) ? base::unixTime() : 0);
+    if (name == volume.policy.backupTarget) target = id;
   }
+  VolumeStatus status = migratedStatus(newestOf(volume), volume, target);
+  if (status.epoch != volume.epoch) status = inEpoch(status, volume.epoch);
+  // A home that is down gets no further time for its first backup.
+  if (!target.empty() && status.target != target)
+    followTarget(status, target, peers_.isUp(volume.home) ? base::unixTime() : 0);
   return status;
 }
 

@@ -77,8 +77,6 @@ Test(storage_loss, a_host_directory_may_be_replaced_with_a_copy_while_nothing_ru
   cr_expect(home.cause() == LossCause::replaced);
   home.facts = {.exists = true, .isEmpty = true, .identity = 8};
   cr_expect(home.cause() == LossCause::replaced);
-  home.status.identity = 1;  // as earlier releases recorded it
-  cr_expect(!home.cause());
 }
 
 Test(storage_loss, a_running_container_counts_only_if_it_can_have_filled_the_host_directory) {

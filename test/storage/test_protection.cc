@@ -74,14 +74,13 @@ Test(storage_protection, the_data_that_a_rollback_has_replaced_is_not_the_newest
 }
 
 Test(storage_protection, a_backup_counts_only_for_its_own_target) {
-  Volume volume;
-  volume.initializedTargets = {"old"};
   VolumeStatus status;
+  status.target = "old";
   status.lastBackup = 10;
   status.lastDrill = 11;
-  followTarget(status, volume, "old", 20);
+  followTarget(status, "old", 20);
   cr_expect(status.lastBackup == 10 && inEpoch(status, 2).lastDrill == 11);
-  followTarget(status, volume, "new", 30);
+  followTarget(status, "new", 30);
   cr_expect(status.lastBackup == 0 && status.lastDrill == 0 && status.targetSince == 30);
 }
 
