@@ -5,7 +5,7 @@
 // clients who ask for the same again and again, where next to nothing changes in between.
 //
 // An answer is as fresh as that to a call: a node looks when it has got the question. But it
-// answers only if it can at once, and a datagram may be lost or mean nothing to an older droverd.
+// answers only if it can at once, and a datagram may be lost.
 // So whoever gets no yes asks over HTTP, with If-None-Match, as if he had not asked before.
 
 #include <functional>

@@ -16,6 +16,13 @@ constexpr uint32_t wireOldestPeer = 3;
 // Nodes of version 3 store and mount the files of stacks only if every node has this record.
 inline constexpr std::string_view stackFilesRecord = "stack-files";
 
+// `announced` is 0 if it is unknown. Builds from before the previous release also announce version
+// 3; such a node is up, and has published all of its records except stackFilesRecord.
+constexpr uint32_t wireVersionOfPeer(uint32_t announced, bool lacksStackFiles) {
+  if (announced == 3 && lacksStackFiles) return 2;
+  return announced < wireOldestPeer ? wireOldestPeer : announced;
+}
+
 enum class WireFit {
   good,
   tooNew,  // it takes a newer droverd than this one to read what the other one writes

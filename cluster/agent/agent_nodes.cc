@@ -1,7 +1,5 @@
 // The nodes, as an agent shows and changes them.
 
-#include <algorithm>
-
 #include "base/json.h"
 #include "base/rfc3339.h"
 #include "cluster/agent/agent.h"
@@ -17,15 +15,6 @@ namespace {
 NodeRecord withoutUsage(NodeRecord node) {
   node.load = node.reservedNanoCpus = node.reservedMemory = node.containers = node.running = 0;
   return node;
-}
-
-// A member from the disk or from an admission has no session, and its version is only assumed.
-// Builds from before the previous release also announce version 3, but lack one of its records.
-uint32_t wireVersionOf(const Member& member, const Node& node, const State& state) {
-  const bool isEarlierBuild = member.wireVersion == 3 && node.up && node.complete &&
-                              !state.find(member.id, std::string(stackFilesRecord));
-  if (isEarlierBuild) return 2;
-  return member.session == 0 ? wireOldestPeer : std::max(member.wireVersion, wireOldestPeer);
 }
 
 }  // namespace
@@ -53,7 +42,10 @@ const std::vector<Node>& Agent::Running::nodes() {
     node.up = each->status != Status::failed;
     node.isSuspect = each->status == Status::suspect;
     node.complete = state.find(each->id, std::string(completeKey)) != nullptr;
-    node.wireVersion = wireVersionOf(*each, node, state);
+    // A member from the disk or from an admission has no session, and its version is only assumed.
+    node.wireVersion = wireVersionOfPeer(
+        each->session == 0 ? 0 : each->wireVersion,
+        node.up && node.complete && !state.find(each->id, std::string(stackFilesRecord)));
     if (!node.self) node.http = clientFor(each->id);
     found.push_back(std::move(node));
   }

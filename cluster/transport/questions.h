@@ -5,8 +5,8 @@
 //
 // A question is for one node, and has a number that is drawn at random. The first answer with that
 // number counts, if it is that node's and somebody still waits for it. Who does not answer (UDP may
-// be blocked, or its droverd older than these questions) is not asked for a second, then for two,
-// and so on up to a minute, until it answers one.
+// be blocked) is not asked for a second, then for two, and so on up to a minute, until it answers
+// one.
 
 #include <cstdint>
 #include <map>

@@ -265,3 +265,10 @@ Test(wire_format, is_version_4) {
   cr_expect_eq(wireVersion, 4);
   cr_expect_eq(wireOldestPeer, 3);
 }
+
+Test(wire_format, tells_the_previous_release_from_earlier_builds_of_its_version) {
+  cr_expect_eq(wireVersionOfPeer(3, false), 3);
+  cr_expect_lt(wireVersionOfPeer(3, true), wireOldestPeer);
+  cr_expect_eq(wireVersionOfPeer(wireVersion, true), wireVersion);
+  cr_expect_eq(wireVersionOfPeer(0, true), wireOldestPeer, "an unknown version");
+}
