@@ -62,7 +62,7 @@ std::string previewName(const std::string& ref) {
 void setPreviewRules(const api::PreviewRules& rules, PreviewSet& set) {
   const auto ttl = base::parseLongDuration(rules.ttl.empty() ? "7d" : rules.ttl);
   if (!ttl || *ttl < std::chrono::seconds(1))
-    throw base::ApiError(400, "TTL must be a duration of at least 1s, such as 7d");
+    throw base::ApiError(400, "TTL must be a duration from 1s to 1000d, such as 7d");
   if (rules.max > mostPreviews) throw base::ApiError(400, "a stack can have at most 50 previews");
   if (rules.branches.size() > maxPreviewPatterns ||
       std::ranges::any_of(rules.branches, [](const auto& each) {
