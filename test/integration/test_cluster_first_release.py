@@ -1,22 +1,15 @@
-"""A cluster of commit 4bd07b6, which stored membership only, comes back when all its droverds are replaced.
-
-With DROVER_TEST_RECORD=1 and no fixture, the test writes test/golden/releases/4bd07b6 from that commit's droverd.
-"""
+"""A cluster of commit 4bd07b6, which stored membership only, comes back when all its droverds are replaced."""
 
 import json
-import os
 import shutil
-
-import pytest
 
 from harness.cluster import await_agreement, works_together
 from harness.engine import wait_until
 from harness.services import await_running, cleaned, service
 from harness.spanning import tidy
-from test_cluster_releases import FIXTURES, join, lost_fields, nodes, start_released_cluster  # noqa: F401
+from test_cluster_releases import FIXTURES, join, lost_fields, nodes  # noqa: F401
 
-COMMIT = "4bd07b6"
-FIXTURE = FIXTURES / COMMIT
+FIXTURE = FIXTURES / "4bd07b6"
 
 
 def view(node):
@@ -27,30 +20,8 @@ def view(node):
     }
 
 
-def record(nodes):  # noqa: F811
-    """The third node is removed, so that the state has a removed member."""
-    one, two, removed = nodes
-    for node in nodes:
-        node.command = [word for word in node.command if not str(word).startswith(("--acme", "--webhook"))]
-    start_released_cluster(nodes, COMMIT)
-    one.docker("node", "update", "--label-add", "zone=a", "--availability", "pause", two.name)
-    one.docker("swarm", "join-token", "--rotate", "worker")
-    removed.stop()
-    wait_until(lambda: one.states()[removed.name] == "down", 30)
-    one.docker("node", "rm", removed.name)
-    await_agreement([one, two])
-    wait_until(lambda: view(one) == view(two), what=lambda: lost_fields(view(one), view(two)))
-    expected = json.dumps(view(one), indent=1, sort_keys=True)
-    for node in (one, two):
-        node.stop()
-        shutil.copytree(node.directory / "state", FIXTURE / node.name)
-    (FIXTURE / "expected.json").write_text(expected + "\n")
-
-
 def test_the_cluster_comes_back_whole(nodes):  # noqa: F811
-    if os.environ.get("DROVER_TEST_RECORD") == "1" and not FIXTURE.exists():
-        record(nodes)
-        pytest.skip(f"recorded {FIXTURE}; run the test again")
+    """The state also has a third node, which was removed."""
     expected = json.loads((FIXTURE / "expected.json").read_text())
     one, two, new = nodes
     for node in (one, two):
