@@ -1,12 +1,13 @@
-"""Upgrades from released commits: their state directories open, and their clusters upgrade node by node.
+"""Upgrades from released commits: their state directories open, and a cluster of the latest one upgrades node by node.
 
-To add a release, add its commit to DATA_RELEASES and run this file with DROVER_TEST_RECORD=1. That writes
+To add a release, append its commit to FEATURES and run this file with DROVER_TEST_RECORD=1. That writes
 test/golden/releases/COMMIT, where expected.json holds the responses of the released droverd itself.
-The fixtures of DATA_RELEASES also have the data of harness/release_data.py, with its volumes and backups.
 """
 
 import base64
 import contextlib
+import functools
+import itertools
 import json
 import os
 import shutil
@@ -14,28 +15,63 @@ import sqlite3
 import subprocess
 import tempfile
 import time
+from concurrent.futures import ThreadPoolExecutor
 from datetime import datetime, timedelta
 from pathlib import Path
 
 import pytest
 
-from harness import release_archives, release_data
-from harness.cluster import Node, await_agreement, lose, run_on, works_together
-from harness.droverd import BINARY
+from harness import (plugin, release_archives, release_builds, release_data, release_operations, release_providers,
+                     release_storage)
+from harness.cluster import Node, await_agreement, await_voters, lose, run_on, works_together
+from harness.droverd import BINARY, Droverd
 from harness.engine import REPOSITORY, wait_until
-from harness.services import ask, await_running, await_update, inspect, running
+from harness.providers import provider_dir
+from harness.release_traffic import Traffic, fetch, resolve
+from harness.service_manager import ServiceManager
+from harness.services import ask, await_running, await_update, inspect, running, service
+from harness.spanning import address as container_address
+from harness.spanning import networked
 from harness.storage import HIDDEN
 from test_cluster_balance_settings import make_certificate
 from test_cluster_hostile import set_clock
 
-DATA_RELEASES = ["5ad94f35"]
-RELEASES = ["7b83109", *DATA_RELEASES]
+# The releases that have the data of harness/release_data.py, with the modules for what else they store. A module has
+# create(), view() and check(), and expiring_view() if some of its data expires. Storage comes last, because its
+# backups also save the cluster's objects.
+FEATURES = {
+    "5ad94f35": {},
+    "1df83052": {"operations": release_operations, "builds": release_builds, "providers": release_providers,
+                 "storage": release_storage},
+}
+DATA_RELEASES = list(FEATURES)
+LATEST = DATA_RELEASES[-1]
+# Builds need Buildx, which only the current clients have.
+DATA_CASES = [pytest.param(each, marks=[pytest.mark.current_docker] if FEATURES[each] else []) for each in FEATURES]
 FIXTURES = REPOSITORY / "test/golden/releases"
-OBJECT_KINDS = {
+
+OBJECT_KINDS = {"7b83109": {
     "acme", "balance-weights", "certificate", "config", "healed", "network", "order",
     "replaced", "restarts", "secret", "service", "service-driver", "voters", "webhook",
+}}  # fmt: skip
+OBJECT_KINDS["5ad94f35"] = OBJECT_KINDS["7b83109"] | {
+    "access/binding", "access/credential", "access/environment", "access/invitation", "access/registry",
+    "access/revoked", "access/user", "alert/ledger", "alert/rules", "alert/silences", "backup-target", "notification",
+    "recovery-key", "stack", "stack-revision", "storage", "volume-homes",
 }  # fmt: skip
-DATA_KINDS = {"access", "backup-target", "notification", "recovery-key", "stack", "stack-revision", "storage"}
+# Only storage-marker is missing, which exists while a snapshot or a restore is under way.
+OBJECT_KINDS["1df83052"] = OBJECT_KINDS["5ad94f35"] | {
+    "access/provider", "access/signed-out", "admin-image", "balance-proxy-guards", "catalog", "cluster-settings",
+    "collected", "compose-files", "cron-clock", "env", "ingress-network", "join-token", "lost-after", "pool",
+    "pool-secrets", "protected", "stack-build", "stack-previews", "zone", "zone-status",
+}  # fmt: skip
+STATE_FILES = {"5ad94f35": {
+    "acme", "audit", "drover.db", "environments", "grants", "history.db", "placements", "storage", "wireguard.key",
+}}  # fmt: skip
+STATE_FILES["1df83052"] = STATE_FILES["5ad94f35"] | {
+    "builds", "catalogs", "cron.db", "images.json", "logs", "policy-flows.json", "policy.nft", "stack-files",
+    "tags.json", "wireguard.key.owner",
+}  # fmt: skip
 # Nothing listens there, so every certificate order fails and stays on record.
 ARGS = ("--acme-server=https://127.0.0.1:1/directory", "--webhook-listen=127.0.0.1:8098")
 
@@ -65,12 +101,15 @@ def nodes(lab, workdir, config_dir):
 
 
 @pytest.fixture
-def backups(nodes, tmp_path, commit):
-    """Prepares the nodes for the data of a release that has any, and returns the backup target's directory."""
-    for node in nodes if commit in DATA_RELEASES else ():
-        node.command += release_data.droverd_args()
-    with release_archives.backup_directory([each.host for each in nodes], tmp_path / "backups") as folder:
-        yield folder
+def places(nodes, tmp_path):
+    """Prepares the nodes for the data of a release. Returns the directories of the hosts that hold data, by name."""
+    hosts = [each.host for each in nodes]
+    with (provider_dir(**release_providers.SCRIPTS) as providers,
+          release_archives.backup_directory(hosts, tmp_path / "backups") as backups,
+          release_archives.protected_directory(hosts[0], tmp_path / "host") as directory):  # fmt: skip
+        for node in nodes:
+            node.command += (*release_data.droverd_args(), f"--provider-dir={providers}")
+        yield {"backups": backups, "directory": directory}
 
 
 def stop(node):
@@ -93,9 +132,9 @@ def released_binary(commit):
     return subprocess.check_output([REPOSITORY / "test/build-commit", commit], text=True).strip()
 
 
-def start_released_cluster(nodes, commit):
+def start_cluster(nodes, binary):
     for node in nodes:
-        node.use(released_binary(commit))
+        node.use(binary)
         node.start()
     # Node certificates last as long as the CA, 20 years, so that the fixture does not expire before.
     nodes[0].docker("swarm", "init", "--advertise-addr", address(nodes[0]), "--cert-expiry", "175200h")
@@ -105,9 +144,10 @@ def start_released_cluster(nodes, commit):
 
 
 def create_services(node):
-    """Uses the API, with the empty Mode that CLI 29 sends: the CLI itself fails against 7b83109."""
+    """Uses the API, with the empty Mode that CLI 29 sends."""
     node.docker("network", "create", "--driver", "overlay", "--attachable", "--label", "a=b", "app")
-    container = {"Image": "busybox", "Init": True, "Args": ["httpd", "-f", "-h", "/run/secrets"]}
+    container = {"Image": "busybox", "Init": True, "Args": ["httpd", "-f", "-h", "/run/secrets"],
+                 "Labels": {"io.drover.lb.web.host": "web.example", "io.drover.lb.web.port": "80"}}
     for kind, target in (("Secret", "key"), ("Config", "/page")):
         data = base64.b64encode(f"stored {kind.lower()}\n".encode()).decode()
         made = create(node, f"/{kind.lower()}s/create", {"Name": kind.lower(), "Data": data})
@@ -151,15 +191,15 @@ def fill(nodes, tmp_path):
     lost.host.cut()
     lose(lost, [one])
     wait_until(lambda: (one.has("healed") or two.has("healed")) and "Up" in one.containers()["healed"][1], 60)
-    return create(one, "/drover/hooks", {"Action": "scale", "Service": "web", "By": 1, "Max": 5})["Token"]
+    return create(one, "/drover/webhooks", {"Action": "scale", "Service": "web", "By": 1, "Max": 5})["Token"]
 
 
 def view(node):
-    """Returns what the API shows of the stored state."""
+    """Returns what the API shows of the stored state that does not expire."""
 
     def by(key, path, member=None, without=()):
         found = node.api.get(path).json()
-        entries = found[member] if member else found
+        entries = itertools.filterfalse(release_builds.is_of_preview, found[member] if member else found)
         return {each[key]: {name: each[name] for name in each if name not in without} for each in entries}
 
     swarm = node.api.get("/swarm").json()
@@ -170,7 +210,7 @@ def view(node):
         "services": by("ID", "/services", without=("Version",)),
         "secrets": by("ID", "/secrets"),
         "configs": by("ID", "/configs"),
-        "webhooks": by("ID", "/drover/hooks"),
+        "webhooks": by("ID", "/drover/webhooks"),
         "certificates": by("Name", "/drover/certificates", "Certificates"),
         "orders": by("Host", "/drover/certificates", "Orders"),
         "weights": node.api.get("/drover/balance/weights").json(),
@@ -196,18 +236,38 @@ def await_view(node, expected, view=view):
     wait_until(lambda: not lost_fields(expected, view(node)), 30, 0.2, lambda: lost_fields(expected, view(node)))
 
 
-def object_kinds(state):
-    with contextlib.closing(sqlite3.connect(state / "drover.db")) as store:
-        return {key.split("/")[0] for key, in store.execute("SELECT key FROM object")}
+def feature_view(commit, node):
+    return {name: each.view(node) for name, each in FEATURES[commit].items()}
+
+
+def expiring_view(commit, until, node):
+    features = {name: each for name, each in FEATURES[commit].items() if hasattr(each, "expiring_view")}
+    return release_data.expiring_view(node, until) | {name: each.expiring_view(node) for name, each in features.items()}
+
+
+def empty_parts(expiring):
+    """Returns the names of the features' parts that have no entry in a result of expiring_view()."""
+    return [name for feature in FEATURES[LATEST] for name, part in expiring.get(feature, {}).items() if not part]
+
+
+def object_kinds(node):
+    with contextlib.closing(sqlite3.connect(node.state / "drover.db")) as store:
+        keys = [key.split("/") for key, in store.execute("SELECT key FROM object")]
+    return {"/".join(key[:2]) if key[0] in ("access", "alert") else key[0] for key in keys}
+
+
+def state_files(nodes):
+    """Leaves out the journals of SQLite."""
+    return {name for node in nodes for name in release_archives.state_files(node) if ".db-" not in name}
 
 
 def check_objects_work(node, webhook_token):
     # After a restart of the whole cluster, the leader waits 30 seconds for a node that is down.
     await_running(node, "web", 1, timeout=120)
     assert node.docker("service", "ls", "--filter", "name=web", "--format", "{{.Replicas}}") == "1/1"
-    wait_until(lambda: "(1/1 completed)" in node.docker("service", "ls"), what="the job is complete")
+    wait_until(lambda: "(1/1 completed)" in node.docker("service", "ls", "--filter=name=job"), what="the job's end")
     wait_until(lambda: ask(node.host, f"http://{address(node)}:8080/key") == ["stored secret"], what="the secret")
-    node.host.run("curl", "--fail", "--data", "", f"http://127.0.0.1:8098/drover/hooks/{webhook_token}")
+    node.host.run("curl", "--fail", "--data", "", f"http://127.0.0.1:8098/drover/webhooks/{webhook_token}")
     await_running(node, "web", 2)
     node.docker("service", "update", "--detach", "--env-add", "A=1", "web")
     await_update(node, "web")
@@ -216,59 +276,69 @@ def check_objects_work(node, webhook_token):
     assert inspect(node, "web")["Spec"]["Mode"] == {"Replicated": {"Replicas": 2}}
 
 
-def copy_state(source, target):
-    """Omits generated files with local paths. The copies get the current time, by which the audit log expires."""
-    shutil.copytree(source, target, copy_function=shutil.copy, ignore=shutil.ignore_patterns("balance", "config"))
+def create_data(nodes, folder):
+    """Forms a cluster of the latest release with all kinds of data. Returns the credentials of its users."""
+    binary, (one, _, last) = released_binary(LATEST), nodes
+    start_cluster(nodes, binary)
+    drover = functools.partial(release_data.with_plugin_of(one, binary).docker, "drover", timeout=180)
+    release_operations.prepare(one)
+    credentials = release_data.create(nodes, drover, folder / "site")
+    # fill() loses the last node.
+    one.docker("node", "update", "--availability", "pause", last.name)
+    for each in FEATURES[LATEST].values():
+        each.create(nodes, drover, folder)
+    one.docker("node", "update", "--availability", "active", last.name)
+    return credentials
 
 
-def record_data(nodes, folder, backups, until):
-    """Stores what the stopped nodes have beside their state, and returns the expectations for it."""
-    object_kinds(nodes[2].state)  # merges the killed node's write-ahead log, which has megabytes
-    copy_state(nodes[2].state, folder / nodes[2].name)
-    release_archives.pack(folder / "backups.tar.gz", backups)
-    volumes = [release_archives.save_volumes(node, folder) for node in nodes]
-    stopped_at = int(time.time())
-    # After a restart, the release reads its history from the file, as the test will.
-    expiring = release_data.expiring_view(nodes[0].start(), until)
-    return {"volumes": volumes, "stopped_at": stopped_at, "history_until": until, "expiring_view": expiring}
-
-
-def record(nodes, commit, backups, tmp_path):
-    folder, has_data, expected = FIXTURES / commit, commit in DATA_RELEASES, {}
-    start_released_cluster(nodes, commit)
-    if has_data:
-        expected["credentials"] = release_data.create(nodes, released_binary(commit), tmp_path / "site")
+def record(nodes, places, tmp_path):
+    one, folder = nodes[0], tmp_path / "fixture"
+    folder.mkdir()
+    expected = {"credentials": create_data(nodes, tmp_path)}
+    expected["recovery_key"] = plugin.drover(one, "backup", "key")
     try:
         expected["webhook_token"] = fill(nodes, tmp_path)
-        if has_data:
-            until = release_data.await_history(nodes[0])
-            expected["data_view"] = release_data.view(nodes[0])
+        until = expected["history_until"] = release_data.await_history(one)
+        wait_until(lambda: state_files(nodes) >= STATE_FILES[LATEST], 120, what=lambda: state_files(nodes))
+        expected["data_view"], expected["feature_view"] = release_data.view(one), feature_view(LATEST, one)
         expected["views"] = [view(node) for node in nodes[:2]]
         for node in nodes[:2]:
             node.stop()
-            copy_state(node.state, folder / node.name)
-        if has_data:
-            expected |= record_data(nodes, folder, backups, until)
+        for node in nodes:
+            for file in node.state.glob("*.db"):
+                with contextlib.closing(sqlite3.connect(file)) as store:
+                    store.execute("VACUUM")  # drops the free pages, and merges the killed node's write-ahead log
+            release_archives.save_state(node, folder)
+            release_archives.save_images(node, folder, ("tool", "drover.invalid/*/*"))
+        for name, place in places.items():
+            release_archives.pack(folder / f"{name}.tar.gz", place)
+        expected["volumes"] = [release_archives.save_volumes(node, folder) for node in nodes]
+        expected["stopped_at"] = int(time.time())
+        # After a restart, the release reads this data from its files, as the test will.
+        expiring = functools.partial(expiring_view, LATEST, until, one.start())
+        wait_until(lambda: not empty_parts(expiring()), 30, 0.2, lambda: empty_parts(expiring()))
+        expected["expiring_view"] = expiring()
     finally:
         nodes[2].host.mend()
     (folder / "expected.json").write_text(json.dumps(expected, indent=1, sort_keys=True) + "\n")
+    shutil.move(folder, FIXTURES / LATEST)
 
 
 @pytest.fixture
-def expected(nodes, commit, backups, tmp_path):
+def expected(nodes, commit, places, tmp_path):
     """The content of the release's expected.json."""
-    if os.environ.get("DROVER_TEST_RECORD") == "1" and not (FIXTURES / commit).exists():
-        record(nodes, commit, backups, tmp_path)
+    if os.environ.get("DROVER_TEST_RECORD") == "1" and commit == LATEST and not (FIXTURES / commit).exists():
+        record(nodes, places, tmp_path)
         pytest.skip(f"recorded {FIXTURES / commit}; run the test again")
     return json.loads((FIXTURES / commit / "expected.json").read_text())
 
 
-@pytest.mark.parametrize("commit", [each for each in RELEASES if each not in DATA_RELEASES])
-def test_state_directories_of_a_release_open(nodes, commit, expected):
-    survivors = nodes[:2]
+@pytest.mark.parametrize("commit", [each for each in OBJECT_KINDS if each not in DATA_RELEASES])
+def test_state_directories_of_a_release_open(nodes, commit):
+    survivors, expected = nodes[:2], json.loads((FIXTURES / commit / "expected.json").read_text())
     for node in survivors:
-        shutil.copytree(FIXTURES / commit / node.name, node.directory / "state")
-        assert object_kinds(node.directory / "state") == OBJECT_KINDS
+        release_archives.restore_state(node, FIXTURES / commit)
+        assert object_kinds(node) == OBJECT_KINDS[commit]
         node.start()
     for node, stored in zip(survivors, expected["views"], strict=True):
         wait_until(lambda: node.states() == {"node-1": "ready", "node-2": "ready", "node-3": "down"}, what=node.states)
@@ -278,57 +348,121 @@ def test_state_directories_of_a_release_open(nodes, commit, expected):
         node.stop()
         node.check_log_has_no_error()
         # The third node is down, for which an alert may have been stored by now.
-        assert object_kinds(node.directory / "state") - {"alert"} == OBJECT_KINDS
+        assert {each for each in object_kinds(node) if not each.startswith("alert/")} == OBJECT_KINDS[commit]
 
 
-@pytest.mark.parametrize("commit", DATA_RELEASES)
-def test_the_data_of_a_release_opens_and_is_used(nodes, commit, backups, expected, tmp_path):
+@pytest.mark.parametrize("commit", DATA_CASES)
+def test_the_data_of_a_release_opens_and_is_used(nodes, commit, places, expected, tmp_path):
     """The engines have the release's volumes but no containers, so every task starts again on the old data."""
     one, folder = nodes[0], FIXTURES / commit
-    release_archives.unpack(folder / "backups.tar.gz", backups)
+    for name, place in places.items():
+        if (archive := folder / f"{name}.tar.gz").exists():
+            release_archives.unpack(archive, place)
     for node, volumes in zip(nodes, expected["volumes"], strict=True):
-        copy_state(folder / node.name, node.state)
+        release_archives.restore_state(node, folder)
         release_archives.restore_volumes(node, folder, volumes)
-    assert object_kinds(one.state) >= OBJECT_KINDS | DATA_KINDS
+        release_archives.restore_images(node, folder)
+    assert object_kinds(one) == OBJECT_KINDS[commit]
+    assert state_files(nodes) == STATE_FILES[commit]
     for node in nodes:
         node.start()
     await_agreement(nodes, 30)
     for node, stored in zip(nodes, expected["views"]):
         await_view(node, stored)
     await_view(one, expected["data_view"], release_data.view)
+    await_view(one, expected.get("feature_view", {}), functools.partial(feature_view, commit))
 
     release_data.check_stack_serves(one, "second")
     release_data.check_deploy(one, tmp_path / "site", "second")
-    release_data.check_rollback(one)
-    release_data.check_deploy(one, tmp_path / "site", "third")
-    release_data.check_snapshots(one)
+    # These checks use different objects, and mostly wait.
+    with ThreadPoolExecutor() as pool:
+        checks = [pool.submit(each.check, nodes, tmp_path) for each in FEATURES[commit].values()]
+        checks.append(pool.submit(release_data.check_snapshots, one))
+        release_data.check_rollback(one)
+        release_data.check_deploy(one, tmp_path / "site", "third")
+        check_objects_work(one, expected["webhook_token"])
+        for each in checks:
+            each.result()
     release_data.check_sign_in(one)
-    check_objects_work(one, expected["webhook_token"])
     for node in nodes:
         node.stop()
         node.check_log_has_no_error()
 
 
-@pytest.mark.parametrize("commit", DATA_RELEASES)
+@pytest.mark.parametrize("commit", DATA_CASES)
 def test_history_and_credentials_of_a_release_are_kept_until_they_expire(nodes, commit, expected):
     """The node's clock is set to the day of the recording. Its peers stay down, so that it starts no workload."""
     one = nodes[0]
-    copy_state(FIXTURES / commit / one.name, one.state)
+    release_archives.restore_state(one, FIXTURES / commit)
     set_clock(one, f"{expected['stopped_at'] + 600 - int(time.time()):+d}")
     one.start()
     release_data.check_credentials(one, expected["credentials"])
     assert release_data.has_history(one, expected["history_until"])
-    await_view(one, expected["expiring_view"], lambda node: release_data.expiring_view(node, expected["history_until"]))
+    await_view(one, expected["expiring_view"], functools.partial(expiring_view, commit, expected["history_until"]))
     one.stop()
     one.check_log_has_no_error()
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("commit", RELEASES)
-def test_a_cluster_of_a_release_upgrades_node_by_node(nodes, commit, backups, tmp_path):
-    has_data = commit in DATA_RELEASES
-    start_released_cluster(nodes, commit)
-    credentials = release_data.create(nodes, released_binary(commit), tmp_path / "site") if has_data else None
+@pytest.mark.parametrize("commit", DATA_CASES[-1:])
+def test_a_new_cluster_is_restored_from_the_backups_of_a_release(nodes, commit, places, expected):
+    one = nodes[0]
+    release_archives.unpack(FIXTURES / commit / "backups.tar.gz", places["backups"])
+    start_cluster(nodes, BINARY)
+    # The backups have neither the built image nor the large files of a stack, so those stacks cannot start.
+    plugin.run(one, "backup", "restore-cluster", release_archives.BACKUP_PATH, "--key-file=-",
+               input=expected["recovery_key"].encode(), timeout=300, status=None)  # fmt: skip
+    release_storage.check_restored_cluster(one)
+    assert one.docker("run", "--rm", "--volume=db:/db", "busybox", "cat", "/db/file") == "offsite"
+    assert not lost_fields(expected["data_view"]["files"], release_data.view(one)["files"])
+    release_data.check_sign_in(one)
+
+
+def restart(node, binary):
+    """As under systemd, HAProxy continues while droverd is replaced."""
+    Droverd.stop(node)
+    node.use(binary)
+    node.start()
+
+
+def start_clients(traffic, nodes):
+    """Each node gets requests from another host, and lookups of a container on that host from one of its own."""
+    for node in nodes:
+        networked(node, node, f"client-{node.host.number}")
+    for node, other in zip(nodes, nodes[1:] + nodes[:1]):
+        for what, port in (("published port", 8080), ("route", 80)):
+            request = functools.partial(fetch, address(node), port, "web.example", "/key")
+            traffic.from_host(f"{what} of {node.name}", other.host, request, (200, "stored secret\n"))
+        name = f"client-{other.host.number}"
+        traffic.from_container(f"DNS of {node.name}", node, f"client-{node.host.number}",
+                               functools.partial(resolve, name), [container_address(other, name)])  # fmt: skip
+
+
+def start_times(nodes):
+    """Returns when each running container started, according to the engines. Storage workers come and go."""
+    return {
+        each["Id"]: node.direct.get(f"/containers/{each['Id']}/json").json()["State"]["StartedAt"]
+        for node in nodes
+        for each in node.direct.get("/containers/json").json()
+        if not each["Names"][0].startswith(f"/{HIDDEN}")
+    }
+
+
+@contextlib.contextmanager
+def supervised(nodes):
+    """Restarts the release under service managers, which keep the DNS sockets open between two starts, like systemd."""
+    with contextlib.ExitStack() as stack:
+        for node in nodes:
+            node.manager = stack.enter_context(ServiceManager(node.directory / "notify"))
+            restart(node, released_binary(LATEST))
+            await_agreement(nodes)
+        yield
+
+
+@pytest.mark.slow
+@pytest.mark.current_docker
+def test_a_cluster_of_the_latest_release_upgrades_node_by_node(nodes, places, tmp_path):
+    one, credentials = nodes[0], create_data(nodes, tmp_path)
     try:
         token = fill(nodes, tmp_path)
     finally:
@@ -336,46 +470,66 @@ def test_a_cluster_of_a_release_upgrades_node_by_node(nodes, commit, backups, tm
     nodes[2].start()
     await_agreement(nodes)
     wait_until(lambda: not nodes[2].has("healed"), 30, what="the old copy is removed")
-    nodes[0].docker("node", "update", "--availability", "active", nodes[2].name)
+    one.docker("node", "update", "--availability", "active", nodes[2].name)
     wait_until(lambda: all(each.nodes()[nodes[2].name] == ("Ready", "Active") for each in nodes))
+    until = release_data.await_history(one)
 
-    def started():
-        """Returns when each running container started, according to the engines. Storage workers come and go."""
-        return {
-            each["Id"]: node.direct.get(f"/containers/{each['Id']}/json").json()["State"]["StartedAt"]
-            for node in nodes
-            for each in node.direct.get("/containers/json").json()
-            if not each["Names"][0].startswith(f"/{HIDDEN}")
-        }
-
-    if has_data:
-        until, data, served = release_data.await_history(nodes[0]), release_data.view(nodes[0]), "second"
-    views, containers = [view(node) for node in nodes], started()
-    for node in nodes:
-        node.stop()
-        node.use(BINARY)
-        node.start()
-        await_agreement(nodes)
-        for each, before in zip(nodes, views, strict=True):
-            await_view(each, before)
-            wait_until(lambda: ask(each.host, f"http://{address(each)}:8080/key") == ["stored secret"])
-            if has_data:
+    with supervised(nodes), Traffic() as traffic:
+        start_clients(traffic, nodes)
+        views, data, features = [view(each) for each in nodes], release_data.view(one), feature_view(LATEST, one)
+        containers = start_times(nodes)
+        for node in nodes:
+            restart(node, BINARY)
+            await_agreement(nodes)
+            for each, before in zip(nodes, views, strict=True):
+                await_view(each, before)
                 await_view(each, data, release_data.view)
+                await_view(each, features, functools.partial(feature_view, LATEST))
                 release_data.check_credentials(each, credentials)
-        if has_data:
-            assert release_data.has_history(nodes[0], until)
-            release_data.check_stack_serves(node, served)
-        works_together(nodes)
-        assert started() == containers, f"containers changed when {node.name} was upgraded"
-        if has_data and node is not nodes[-1]:
-            for via, binary in ((node, BINARY), (nodes[-1], released_binary(commit))):
-                served = f"through-{via.name}-after-{node.name}"
-                release_data.check_deploy(via, tmp_path / "site", served, binary)
-            views, containers = [view(each) for each in nodes], started()
-    check_objects_work(nodes[0], token)
-    if has_data:
-        release_data.check_deploy(nodes[0], tmp_path / "site", "third")
-        release_data.check_rollback(nodes[0])
-        release_data.check_snapshots(nodes[0])
-        release_data.check_new_backup(nodes[0])
-        release_data.check_sign_in(nodes[0])
+            assert release_data.has_history(one, until)
+            release_data.check_stack_serves(node, "second")
+            works_together(nodes)
+            traffic.check(f"when {node.name} was upgraded")
+            assert start_times(nodes) == containers, f"containers changed when {node.name} was upgraded"
+
+    check_objects_work(one, token)
+    release_data.check_deploy(one, tmp_path / "site", "third")
+    release_data.check_rollback(one)
+    release_data.check_snapshots(one)
+    release_data.check_new_backup(one)
+    release_data.check_sign_in(one)
+    for each in FEATURES[LATEST].values():
+        each.check(nodes, tmp_path)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("upgraded", [1, 2], ids=["older-node-lost", "newer-node-lost"])
+def test_stateless_tasks_fail_over_while_versions_are_mixed(nodes, upgraded):
+    """One task goes to each version, so the leader starts one on a node of the other version, whichever node leads."""
+    new, lost, old = nodes
+    start_cluster(nodes, released_binary(LATEST))
+    await_voters(nodes)
+
+    def set_availability(value):
+        for each in (new, old):
+            new.docker("node", "update", "--availability", value, each.name)
+        wait_until(lambda: all(each.nodes()[node.name][1].lower() == value for each in nodes for node in (new, old)))
+
+    set_availability("pause")
+    service(old, "web", "--no-resolve-image", "--publish=8080:80", replicas=2,
+            command=("sh", "-c", "mkdir /www; echo served >/www/index.html; exec httpd -f -h /www"))  # fmt: skip
+    assert {each["NodeID"] for each in await_running(old, "web", 2).values()} == {lost.id()}
+    set_availability("active")
+    for node in nodes[:upgraded]:
+        restart(node, BINARY)
+        await_agreement(nodes)
+
+    lost.host.cut()
+    try:
+        lose(lost, [new])
+        for node in (new, old):
+            wait_until(lambda: {each["NodeID"] for each in running(node, "web").values()} == {new.id(), old.id()}, 120,
+                       0.2, lambda: node.docker("service", "ps", "web"))  # fmt: skip
+            wait_until(lambda: ask(node.host, f"http://{address(node)}:8080/", 4) == ["served"] * 4, 30)
+    finally:
+        lost.host.mend()

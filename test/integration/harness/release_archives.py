@@ -1,12 +1,17 @@
-"""Stores the volumes and the backups of a released cluster in archives, and restores them in another lab."""
+"""Stores the state and the data of a released cluster in archives, and restores them in another lab."""
 
 import contextlib
+import gzip
 import json
+import shutil
 import subprocess
 from pathlib import Path
 
-# The cluster stores the path of a backup target, so the path must be the same in every lab.
+# The cluster stores the paths of a backup target and of a protected directory, so they must be the same in every lab.
 BACKUP_PATH = "/run/backups"
+DIRECTORY_PATH = "/media/notes"
+# droverd generates these at its start, with local paths.
+GENERATED = ("balance", "acme/config")
 
 
 def _tar(*args):
@@ -21,12 +26,43 @@ def unpack(archive, root):
     _tar("--extract", "--file", archive, "--directory", root)
 
 
-def _on_host(host, path):
+def on_host(host, path):
     return Path(f"/proc/{host.holder()}/root{path}")
 
 
+def state_files(node):
+    """Returns the names in the node's state directory that belong in a fixture."""
+    return {each.name for each in node.state.iterdir() if each.name not in GENERATED and not each.is_socket()}
+
+
+def save_state(node, folder):
+    pack(folder / f"{node.name}.tar.gz", node.state,
+         [*(f"--exclude={each}" for each in GENERATED), *sorted(state_files(node))])
+
+
+def restore_state(node, folder):
+    """The files get the current time, by which the audit log expires. Older fixtures have them unpacked."""
+    if (folder / node.name).exists():
+        shutil.copytree(folder / node.name, node.state, copy_function=shutil.copy)
+    else:
+        node.state.mkdir()
+        _tar("--extract", "--touch", "--file", folder / f"{node.name}.tar.gz", "--directory", node.state)
+
+
+def save_images(node, folder, repositories):
+    """Archives the engine's images of these repositories, which can have wildcards."""
+    filters = (f"--filter=reference={each}" for each in repositories)
+    if names := node.direct.docker("images", *filters, "--format={{.Repository}}:{{.Tag}}").split():
+        (folder / f"{node.name}-images.tar.gz").write_bytes(gzip.compress(node.direct.cli("save", *names).stdout))
+
+
+def restore_images(node, folder):
+    if (archive := folder / f"{node.name}-images.tar.gz").exists():
+        node.direct.docker("load", "--input", str(archive))
+
+
 def _volumes_root(node):
-    return _on_host(node.host, node.direct.get("/info").json()["DockerRootDir"]) / "volumes"
+    return on_host(node.host, node.direct.get("/info").json()["DockerRootDir"]) / "volumes"
 
 
 def save_volumes(node, folder):
@@ -55,8 +91,20 @@ def backup_directory(hosts, folder):
     folder.mkdir()
     with contextlib.ExitStack() as stack:
         for host in hosts:
-            link = _on_host(host, BACKUP_PATH)
+            link = on_host(host, BACKUP_PATH)
             link.unlink(missing_ok=True)
             link.symlink_to(folder)
             stack.callback(link.unlink)
         yield folder
+
+
+@contextlib.contextmanager
+def protected_directory(host, folder):
+    """Creates `folder`, and mounts it as the parent of DIRECTORY_PATH on this host only. Yields the directory."""
+    parent, name = DIRECTORY_PATH.rsplit("/", 1)
+    (folder / name).mkdir(parents=True)
+    subprocess.run([*host.inside("mount"), "mount", "--no-mtab", "--bind", folder, parent], check=True)
+    try:
+        yield folder / name
+    finally:
+        subprocess.run([*host.inside("mount"), "busybox", "umount", "-l", parent], check=True)

@@ -4,18 +4,16 @@ A release creates the data with the create functions, and today's droverd uses i
 """
 
 import dataclasses
-import functools
 import json
 import tempfile
 import time
 from pathlib import Path
 
 from harness import access, plugin
-from harness.droverd import BINARY
 from harness.engine import wait_until
 from harness.release_archives import BACKUP_PATH
 from harness.services import ask, await_running
-from harness.stacks import await_revision, compose_option, run_in, stack, write
+from harness.stacks import await_revision, buildx_option, compose_option, deploy, run_in, stack, write
 from harness.storage import directory, eventually
 
 PASSWORD = "only-for-the-recording"
@@ -43,7 +41,9 @@ APPLICATION_FILES = ("/data/app.db", "/data/uploads/photo", "/themes/generated.c
 
 
 def droverd_args():
-    return (*access.ACCESS_ARGS, compose_option(), "--storage-min-free=1")
+    """The cleanup is off, because the age of a fixture's images would decide what it removes."""
+    return (*access.ACCESS_ARGS, compose_option(), buildx_option(), "--storage-min-free=1", "--build-min-free=0",
+            "--cleanup=off")
 
 
 def with_plugin_of(node, binary):
@@ -94,9 +94,8 @@ def check_stack_serves(node, version):
         eventually(lambda: ask(node.host, url) == [body], f"{url} serves {body}")
 
 
-def check_deploy(node, folder, version, binary=BINARY):
-    with_plugin_of(node, binary).docker("drover", "stack", "deploy", "site", "--resolve-image=never",
-                                        cwd=project(folder, version), timeout=180)
+def check_deploy(node, folder, version):
+    deploy(node, "site", cwd=project(folder, version))
     check_stack_serves(node, version)
 
 
@@ -198,13 +197,12 @@ def create_alert_rules(drover):
     drover("notify", "add", "--url-file=-", "--event=deploy-failed", "ops", input=b"http://127.0.0.1:1/hook")
 
 
-def create(nodes, binary, folder):
-    """Creates all data with the release `binary`, and returns the result of create_access().
+def create(nodes, drover, folder):
+    """Creates all data with `drover`, which runs the release's plugin. Returns the result of create_access().
 
     The first node gets the stack and the volumes, and the second one the replica.
     """
     node, *others = nodes
-    drover = functools.partial(with_plugin_of(node, binary).docker, "drover", timeout=180)
     held = create_access(node, drover)
     create_alert_rules(drover)
     for each in others:
@@ -216,12 +214,12 @@ def create(nodes, binary, folder):
     return held
 
 
-def _get(node, path):
+def get(node, path):
     response = node.api.get(f"/drover/{path}")
     return response.json() if response.status == 200 else {}
 
 
-def _by(key, entries):
+def by(key, entries):
     return {str(each[key]): each for each in entries}
 
 
@@ -230,25 +228,25 @@ def view(node):
     kinds = ("users", "accounts", "members", "registries", "environments")
     # The descriptions and defaults of built-in rules are not stored, and may change.
     rules = {name: {key: rule.get(key) for key in ("Enabled", "Metric", "Above", "For", "Filter")}
-             for name, rule in _by("Name", _get(node, "alerts/rules")).items() if name in ("hungry", "disk", "memory")}
+             for name, rule in by("Name", get(node, "alerts/rules")).items() if name in ("hungry", "disk", "memory")}
     return {
-        "revisions": _by("Number", _get(node, "stacks/site/revisions")),
-        "files": {each: _get(node, f"stacks/site/files?revision={each}") for each in ("1", "2")},
+        "revisions": by("Number", get(node, "stacks/site/revisions")),
+        "files": {each: get(node, f"stacks/site/files?revision={each}") for each in ("1", "2")},
         "volumes": {each["Name"]: {key: each[key] for key in ("ID", "Home", "Policy", "BackupPath", "LastBackup")}
-                    for each in _get(node, "volumes")},
-        "snapshots": _by("Name", _get(node, "volumes/db/snapshots?backups=1").get("Snapshots", [])),
-        "targets": _by("Name", _get(node, "backup/targets")),
-        "recovery_key": _get(node, "backup/key"),
+                    for each in get(node, "volumes")},
+        "snapshots": by("Name", get(node, "volumes/db/snapshots?backups=1").get("Snapshots", [])),
+        "targets": by("Name", get(node, "backup/targets")),
+        "recovery_key": get(node, "backup/key"),
         "rules": rules,
-        "notifications": _by("Name", _get(node, "notifications")),
-        **{kind: _by("ID", _get(node, f"access/{kind}")) for kind in kinds},
+        "notifications": by("Name", get(node, "notifications")),
+        **{kind: by("ID", get(node, f"access/{kind}")) for kind in kinds},
     }
 
 
 def _history(node, until):
     """Returns the history of the node and of the stack in the quarter of an hour before `until`."""
     span = f"since={until - 900}&until={until - 1}&step=60&metric=memory"
-    return {each: _get(node, f"history?{each}&{span}").get("Series") for each in (f"node={node.name}", "stack=site")}
+    return {each: get(node, f"history?{each}&{span}").get("Series") for each in (f"node={node.name}", "stack=site")}
 
 
 def has_history(node, until):
@@ -267,11 +265,11 @@ def await_history(node):
 def expiring_view(node, until):
     """Returns what the API shows of the data that expires. `until` is the result of await_history()."""
     audit = node.api.get("/drover/audit?user=anna").body.splitlines()
-    events = _get(node, f"history/events?since={until - 900}&until={until - 1}&limit=10")["Events"]
+    events = get(node, f"history/events?since={until - 900}&until={until - 1}&limit=10")["Events"]
     return {
         "history": _history(node, until),
         "events": {str(number): each for number, each in enumerate(events)},
-        "audit": _by("Sequence", map(json.loads, audit)),
-        "silences": _by("ID", _get(node, "alerts/silences")),
-        **{kind: _by("ID", _get(node, f"access/{kind}")) for kind in ("credentials", "invitations")},
+        "audit": by("Sequence", map(json.loads, audit)),
+        "silences": by("ID", get(node, "alerts/silences")),
+        **{kind: by("ID", get(node, f"access/{kind}")) for kind in ("credentials", "invitations")},
     }
