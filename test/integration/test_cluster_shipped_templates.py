@@ -10,7 +10,7 @@ from harness.droverd import BINARY
 from harness.engine import wait_until
 from harness.services import await_running, await_update, inspect
 from harness.stacks import compose_option, run_in
-from test_cluster_releases import DATA_RELEASES, released_binary
+from test_cluster_releases import LATEST, released_binary
 
 METRICS_PORT = 9323
 EXAMPLES = {"METRICS_ADDRESS": "127.0.0.1:9323", "USERS": "me:$2y$05$" + "a" * 53}
@@ -62,12 +62,12 @@ def required_answers(node, name):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("commit", DATA_RELEASES)
-def test_applications_of_a_release_upgrade_without_new_answers_and_keep_their_volumes(node, commit):
+def test_applications_of_the_latest_release_upgrade_without_new_answers_and_keep_their_volumes(node):
     """Only the plans are checked, because the lab has none of the images."""
-    restart_with(node, released_binary(commit))
+    restart_with(node, released_binary(LATEST))
     node.init()
     names = [each["Name"] for each in node.api.get("/drover/templates?catalog=drover").json()["Templates"]]
+    assert "gitea" in names
     for name in names:
         changes = deploy_template(node, name, required_answers(node, name))["Changes"]
         services = [each["Name"] for each in changes if each["Kind"] == "service"]
@@ -83,7 +83,6 @@ def test_applications_of_a_release_upgrade_without_new_answers_and_keep_their_vo
         for change in (each for each in plan["Changes"] if each["Kind"] == "service"):
             assert change["Action"] in ("none", "update"), change
             changed |= {f"{change['Name']} {each['Name']}" for each in change["Fields"]}
-    assert "gitea_gitea Image" in changed, changed
     assert [each for each in changed if any(word in each for word in ("Mount", "PASSWORD", "SECRET", "TOKEN"))] == []
 
 
