@@ -1,7 +1,8 @@
 """Upgrades from released commits: their state directories open, and a cluster of the latest one upgrades node by node.
 
-To add a release, append its commit to FEATURES and run this file with DROVER_TEST_RECORD=1. That writes
-test/golden/releases/COMMIT, where expected.json holds the responses of the released droverd itself.
+To add a release, append its commit to FEATURES, OBJECT_KINDS and STATE_FILES, and run this file with
+DROVER_TEST_RECORD=1. That writes test/golden/releases/COMMIT, where expected.json holds the responses of the released
+droverd itself.
 """
 
 import base64
@@ -187,6 +188,9 @@ def fill(nodes, tmp_path):
     labels = {"io.drover.lb.shop.host": "shop.example", "io.drover.lb.shop.tls": "true"}
     run_on(one, one, "shop", Labels=labels, ExposedPorts={"80/tcp": {}})
     wait_until(lambda: [each for each in view(one)["orders"].values() if each["State"] == "invalid"], 60)
+    # Without its route, the order is not retried, and so does not change any more.
+    one.docker("rm", "--force", "shop")
+    wait_until(lambda: all(view(each)["orders"]["shop.example"]["Obsolete"] for each in nodes), 60, 0.2)
 
     lost.host.cut()
     lose(lost, [one])
@@ -394,6 +398,8 @@ def test_history_and_credentials_of_a_release_are_kept_until_they_expire(nodes, 
     """The node's clock is set to the day of the recording. Its peers stay down, so that it starts no workload."""
     one = nodes[0]
     release_archives.restore_state(one, FIXTURES / commit)
+    if "operations" in FEATURES[commit]:
+        release_operations.recreate_container(one)
     set_clock(one, f"{expected['stopped_at'] + 600 - int(time.time()):+d}")
     one.start()
     release_data.check_credentials(one, expected["credentials"])

@@ -127,6 +127,12 @@ def view(node):
     }
 
 
+def recreate_container(node):
+    """Gives an empty engine the protected project again, with a policy, without which droverd lists no flows."""
+    node.direct.docker("create", "--label=com.docker.compose.project=greeter",
+                       *labels({"protected": "true", "policy.from": "none"}), "busybox", "true")
+
+
 def expiring_view(node):
     # The exit status reports the nodes that are down.
     logs = plugin.run(node, "logs", "--previous", "--stack=greeter", "--format=json", status=None)[0].splitlines()
