@@ -11,6 +11,7 @@ import functools
 import itertools
 import json
 import os
+import re
 import shutil
 import sqlite3
 import subprocess
@@ -417,9 +418,18 @@ def test_a_new_cluster_is_restored_from_the_backups_of_a_release(nodes, commit, 
     one = nodes[0]
     release_archives.unpack(FIXTURES / commit / "backups.tar.gz", places["backups"])
     start_cluster(nodes, BINARY)
-    # The backups have neither the built image nor the large files of a stack, so those stacks cannot start.
-    plugin.run(one, "backup", "restore-cluster", release_archives.BACKUP_PATH, "--key-file=-",
-               input=expected["recovery_key"].encode(), timeout=300, status=None)  # fmt: skip
+    restore = functools.partial(plugin.run, one, "backup", "restore-cluster", release_archives.BACKUP_PATH,
+                                "--key-file=-", input=expected["recovery_key"].encode(), timeout=300)
+    # The command succeeds, because it restores every volume that has a backup. It warns of what it leaves out.
+    result, warnings = restore(status=0)
+    assert result.startswith("Restored 4 volumes, ")
+    assert set(re.findall(r"service (\S+) is scaled to 0, because its volume", warnings)) == {"library_app", "site_app"}
+    unconfirmed = {"greeter-app-1", "notes"}
+    assert dict(re.findall(r"WARNING: (.*) was not restored: (.*?),", warnings)) == {
+        f"container {name}": "members of default can move the tag busybox" for name in unconfirmed}
+    one.docker("tag", one.direct.docker("images", "--quiet", "busybox"), "busybox")
+    assert "was not restored:" not in restore(status=0)[1]
+    assert set(one.containers()) >= unconfirmed | {"books", "orders"}
     release_storage.check_restored_cluster(one)
     assert one.docker("run", "--rm", "--volume=db:/db", "busybox", "cat", "/db/file") == "offsite"
     assert not lost_fields(expected["data_view"]["files"], release_data.view(one)["files"])
