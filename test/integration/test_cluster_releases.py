@@ -479,7 +479,7 @@ def supervised(nodes):
 
 @pytest.mark.slow
 @pytest.mark.current_docker
-def test_a_cluster_of_the_latest_release_upgrades_node_by_node(nodes, places, tmp_path):
+def test_a_cluster_of_the_latest_release_upgrades_node_by_node(nodes, places, tmp_path, note):
     one, credentials = nodes[0], create_data(nodes, tmp_path)
     try:
         token = fill(nodes, tmp_path)
@@ -509,6 +509,8 @@ def test_a_cluster_of_the_latest_release_upgrades_node_by_node(nodes, places, tm
             works_together(nodes)
             traffic.check(f"when {node.name} was upgraded")
             assert start_times(nodes) == containers, f"containers changed when {node.name} was upgraded"
+    traffic.assert_no_failure("after the upgrade")
+    note(f"rolling upgrade: {traffic.answered.total()} requests of {len(traffic.answered)} clients, none failed")
 
     check_objects_work(one, token)
     release_data.check_deploy(one, tmp_path / "site", "third")

@@ -59,6 +59,9 @@ class Traffic:
         """Waits for ten more responses to each client, and asserts that no request has failed."""
         before = self.answered.copy()
         wait_until(lambda: self.failures or all(self.answered[each] >= before[each] + 10 for each in before), 60)
+        self.assert_no_failure(when)
+
+    def assert_no_failure(self, when):
         assert not self.failures, f"{len(self.failures)} requests failed {when}: {self.failures[:20]}"
 
     def _start(self, name, network, request, expected):
