@@ -377,15 +377,16 @@ def test_the_data_of_a_release_opens_and_is_used(nodes, commit, places, expected
     await_view(one, expected["data_view"], release_data.view)
     await_view(one, expected.get("feature_view", {}), functools.partial(feature_view, commit))
 
-    release_data.check_stack_serves(one, "second")
-    release_data.check_deploy(one, tmp_path / "site", "second")
+    plugin.with_plugin(one.api)  # links the plugins before several threads use them
     # These checks use different objects, and mostly wait.
-    with ThreadPoolExecutor() as pool:
+    with ThreadPoolExecutor(len(FEATURES[commit]) + 2) as pool:
         checks = [pool.submit(each.check, nodes, tmp_path) for each in FEATURES[commit].values()]
         checks.append(pool.submit(release_data.check_snapshots, one))
+        checks.append(pool.submit(check_objects_work, one, expected["webhook_token"]))
+        release_data.check_stack_serves(one, "second")
+        release_data.check_deploy(one, tmp_path / "site", "second")
         release_data.check_rollback(one)
         release_data.check_deploy(one, tmp_path / "site", "third")
-        check_objects_work(one, expected["webhook_token"])
         for each in checks:
             each.result()
     release_data.check_sign_in(one)

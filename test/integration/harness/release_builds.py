@@ -10,7 +10,7 @@ import types
 
 from harness import plugin
 from harness.release_data import by, get
-from harness.services import inspect
+from harness.services import await_running, inspect
 from harness.stacks import SLEEPER, git_server, run_in, stack, write
 
 # It is too large for a revision, so only stack-files/ has it.
@@ -87,6 +87,7 @@ def _built_version(node, service):
 
 def check(nodes, folder):
     node = nodes[0]
+    await_running(node, "library_app", 1, timeout=120)
     sums = run_in(node, "library_app", "sha256sum </books/large; sha256sum </loans/large")
     assert sums.split()[::2] == [hashlib.sha256(LARGE_FILE).hexdigest()] * 2
     assert [each["Name"] for each in get(node, "templates?catalog=ours")["Templates"]] == ["hello"]
