@@ -267,7 +267,6 @@ def state_files(nodes):
 
 
 def check_objects_work(node, webhook_token):
-    # After a restart of the whole cluster, the leader waits 30 seconds for a node that is down.
     await_running(node, "web", 1, timeout=120)
     assert node.docker("service", "ls", "--filter", "name=web", "--format", "{{.Replicas}}") == "1/1"
     wait_until(lambda: "(1/1 completed)" in node.docker("service", "ls", "--filter=name=job"), what="the job's end")
@@ -348,11 +347,13 @@ def test_state_directories_of_a_release_open(nodes, commit):
     for node, stored in zip(survivors, expected["views"], strict=True):
         wait_until(lambda: node.states() == {"node-1": "ready", "node-2": "ready", "node-3": "down"}, what=node.states)
         await_view(node, stored)
+    # Otherwise the leader waits 30 seconds for that node before it starts any task.
+    survivors[0].docker("node", "rm", "--force", "node-3")
     check_objects_work(survivors[0], expected["webhook_token"])
     for node in survivors:
         node.stop()
         node.check_log_has_no_error()
-        # The third node is down, for which an alert may have been stored by now.
+        # The third node was down, for which an alert may have been stored by now.
         assert {each for each in object_kinds(node) if not each.startswith("alert/")} == OBJECT_KINDS[commit]
 
 
