@@ -45,9 +45,9 @@ void addReturnRoute(nl_sock* socket, int family, const ReturnPath& path) {
   rtnl_route_set_protocol(route.get(), RTPROT_KERNEL);
   rtnl_route_set_dst(route.get(), anywhere.get());
   rtnl_nexthop* hop = rtnl_route_nh_alloc();
+  rtnl_route_add_nexthop(route.get(), hop);  // takes ownership
   rtnl_route_nh_set_ifindex(hop, libnl::indexOf(clientDevice));
   rtnl_route_nh_set_gateway(hop, libnl::addressFor(via).get());
-  rtnl_route_add_nexthop(route.get(), hop);  // takes ownership
   libnl::check(rtnl_route_add(socket, route.get(), NLM_F_CREATE | NLM_F_REPLACE),
                "return route via " + via.text());
 }

@@ -29,8 +29,8 @@ void makeRoute(nl_sock* socket, const Subnet& to, const HostRoute& route) {
   rtnl_route_set_dst(made.get(), destination.get());
   rtnl_route_set_pref_src(made.get(), libnl::addressFor(route.source).get());
   rtnl_nexthop* hop = rtnl_route_nh_alloc();
-  rtnl_route_nh_set_ifindex(hop, libnl::indexOf(route.device));
   rtnl_route_add_nexthop(made.get(), hop);  // which owns it from now on
+  rtnl_route_nh_set_ifindex(hop, libnl::indexOf(route.device));
   libnl::check(rtnl_route_add(socket, made.get(), NLM_F_CREATE | NLM_F_REPLACE),
                "route to " + to.text() + " by " + route.device);
 }
