@@ -48,6 +48,8 @@ struct JsonType {
     object
   };
   using Visit = std::function<void(std::string_view key, void* element)>;
+  // One type for all values, because each shared_ptr<T> would add dozens of functions to the build.
+  using Owned = std::unique_ptr<void, void (*)(void*)>;
 
   Kind kind;
   void (*reset)(void* value) = nullptr;
@@ -57,9 +59,14 @@ struct JsonType {
   void (*each)(void* container, const Visit& visit) = nullptr;
   // For an object.
   void (*fields)(void* object, Fields& fields) = nullptr;
-  std::shared_ptr<void> (*make)() = nullptr;
+  Owned (*make)() = nullptr;
   const std::type_info* info = nullptr;
 };
+
+template <class T>
+JsonType::Owned makeJsonValue() {
+  return {static_cast<void*>(new T()), [](void* value) { delete static_cast<T*>(value); }};
+}
 
 template <class T>
 struct JsonTypeOf {
@@ -67,7 +74,7 @@ struct JsonTypeOf {
       .kind = JsonType::Kind::object,
       .reset = [](void* value) { *static_cast<T*>(value) = T(); },
       .fields = [](void* object, Fields& fields) { static_cast<T*>(object)->fields(fields); },
-      .make = [] { return std::shared_ptr<void>(std::make_shared<T>()); },
+      .make = makeJsonValue<T>,
       .info = &typeid(T)};
 };
 template <class T, JsonType::Kind kind>
@@ -115,9 +122,13 @@ struct JsonTypeOf<std::map<std::string, T>> {
   static void each(void* value, const JsonType::Visit& visit) {
     for (auto& [key, element] : of(value)) visit(key, &element);
   }
-  static std::shared_ptr<void> make() { return std::make_shared<std::map<std::string, T>>(); }
-  static constexpr JsonType type{
-      JsonType::Kind::map, reset, &JsonTypeOf<T>::type, add, each, nullptr, make};
+  static constexpr JsonType type{JsonType::Kind::map,
+                                 reset,
+                                 &JsonTypeOf<T>::type,
+                                 add,
+                                 each,
+                                 nullptr,
+                                 makeJsonValue<std::map<std::string, T>>};
 };
 
 class Fields {

@@ -29,7 +29,8 @@ void ApiRoutes::insert(ApiRoute route, Typed handler) {
 base::Task<std::string> ApiRoutes::serve(size_t index, const Typed& handler,
                                          const ApiRequest& request) const {
   const ApiRoute& route = routes_[index];
-  const std::shared_ptr<void> body = route.request ? route.request->make() : nullptr;
+  std::shared_ptr<void> body;
+  if (route.request) body = route.request->make();
   if (body && route.unknownMembers == UnknownMembers::ignored) {
     base::readJson(base::parseJson(request.body), *route.request, body.get());
   } else if (body) {
