@@ -18,7 +18,7 @@ from harness import certs as certificates
 from harness import openapi, timing, toolchain
 from harness.cluster import Lab, Node, clustered, form
 from harness.containers import sleeping
-from harness.droverd import Droverd
+from harness.droverd import Droverd, stop_all
 from harness.endpoint import Endpoint
 from harness.engine import REPOSITORY, Engine, clean
 from harness.selection import Selection
@@ -61,7 +61,8 @@ def pytest_generate_tests(metafunc):
 
 # What takes minutes. Workers take one file after the other, so these come first, or one of them would
 # still be at it when the others have nothing left.
-LONGEST = ("test_streams.py", "test_cluster_networks.py", "test_cluster_use.py")
+LONGEST = ("test_streams.py", "test_cluster_releases.py", "test_cluster_settings.py", "test_cluster_alerts.py",
+           "test_cluster_zones.py", "test_cluster_networks.py")
 
 
 @pytest.hookimpl(tryfirst=True)
@@ -225,10 +226,7 @@ def start_droverd(engine, workdir, certs, request):
         return daemon.start()
 
     yield start
-    for daemon in started:
-        if daemon.process.poll() is None:
-            daemon.stop()
-        daemon.check_sanitizers()
+    stop_all(started)
 
 
 @pytest.fixture(scope="module")
@@ -302,10 +300,7 @@ def start_node(lab, workdir, config_dir):
         return node.start()
 
     yield start
-    for node in started:
-        if node.process.poll() is None:
-            node.stop()
-        node.check_sanitizers()
+    stop_all(started)
 
 
 @pytest.fixture
@@ -323,10 +318,7 @@ def five(lab_of_five, workdir, config_dir):
     nodes = [Node(host, directory / str(host.number), config_dir) for host in lab_of_five.hosts]
     form([each.start() for each in nodes])
     yield nodes
-    for node in nodes:
-        if node.process.poll() is None:
-            node.stop()
-        node.check_sanitizers()
+    stop_all(nodes)
 
 
 @pytest.fixture(scope="module")

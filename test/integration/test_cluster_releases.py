@@ -404,8 +404,6 @@ def test_history_and_credentials_of_a_release_are_kept_until_they_expire(nodes, 
     if "operations" in FEATURES[commit]:
         release_operations.recreate_container(one)
     set_clock(one, f"{expected['stopped_at'] + 600 - int(time.time()):+d}")
-    # Otherwise the address sanitizer's allocator reads the clock before libfaketime is initialized, and aborts.
-    one.command.insert(one.command.index("env") + 1, "ASAN_OPTIONS=allocator_release_to_os_interval_ms=-1")
     one.start()
     release_data.check_credentials(one, expected["credentials"])
     assert release_data.has_history(one, expected["history_until"])

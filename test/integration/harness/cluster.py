@@ -301,9 +301,10 @@ def clustered(lab, workdir, config_dir, *args):
         form([each.start() for each in nodes])
         yield nodes
     finally:
-        for each in nodes:
-            if each.process:
-                each.stop()
+        with contextlib.ExitStack() as stack:  # see stop_all()
+            for each in reversed(nodes):
+                if each.process:
+                    stack.callback(each.stop)
     for each in nodes:
         each.check_log_has_no_error()
 

@@ -1,5 +1,6 @@
 """droverd as a foreground child process, watched from its start to its end."""
 
+import contextlib
 import json
 import mmap
 import os
@@ -17,6 +18,8 @@ from harness.engine import REPOSITORY, process_fds
 
 BINARY = Path(os.environ.get("DROVERD", REPOSITORY / "build/release/droverd")).resolve()
 PLUGIN = BINARY.with_name("docker-drover")
+# To release memory, the allocator would read the clock before libfaketime is ready, which aborts the process.
+ASAN_OPTIONS = "allocator_release_to_os_interval_ms=-1:quarantine_size_mb=32"
 
 
 def is_sanitized():
@@ -29,6 +32,13 @@ def free_port():
     with socket.socket() as sock:
         sock.bind(("127.0.0.1", 0))
         return sock.getsockname()[1]
+
+
+def stop_all(daemons):
+    """Stops each one even if an earlier one fails, because it would keep its ports from later tests."""
+    with contextlib.ExitStack() as stack:
+        for each in reversed(daemons):
+            stack.callback(each.stop if each.process.poll() is None else each.check_sanitizers)
 
 
 class Droverd:
@@ -78,7 +88,7 @@ class Droverd:
     def start(self):
         sanitizer_log = self.directory / "sanitizer"
         env = os.environ | {
-            "ASAN_OPTIONS": f"log_path={sanitizer_log}:detect_leaks=1",
+            "ASAN_OPTIONS": f"log_path={sanitizer_log}:detect_leaks=1:{ASAN_OPTIONS}",
             "UBSAN_OPTIONS": f"log_path={sanitizer_log}:print_stacktrace=1:halt_on_error=1",
             "LSAN_OPTIONS": "max_leaks=20",
         }
