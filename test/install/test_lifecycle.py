@@ -290,13 +290,11 @@ def test_the_ansible_role_forms_and_upgrades_a_cluster(servers, package, tmp_pat
 
 def test_an_upgrade_from_the_previous_release(servers, package, tmp_path):
     purge(servers)
-    released = output_of([ROOT / "test/build-commit", "7b83109"]).splitlines()[-1]
+    released = output_of([ROOT / "test/build-commit", "1df83052"]).splitlines()[-1]
     old = repack(package, tmp_path / "old.deb", droverd=released, Version="0.1.0-0")
     docker = "docker -H unix:///run/drover/docker.sock"
     for number in (1, 2, 3):
         (servers.root(number) / "root/old.deb").write_bytes(old.read_bytes())
-        # That release looks for wireguard-go only on the PATH.
-        servers.shell(number, "apt-get -qq -y --no-install-recommends install wireguard-go")
         servers.shell(number, "dpkg --install /root/old.deb; systemctl start droverd")
     servers.shell(1, f"{docker} swarm init --advertise-addr eth0")
     token = servers.docker("swarm", "join-token", "--quiet", "worker")
