@@ -1,5 +1,7 @@
 #include "dns/message.h"
 
+// ldns uses this name, which <netinet/icmp6.h> defines in an earlier file of the unit.
+#undef rr_type
 #include <ldns/ldns.h>
 #include <netdb.h>
 

@@ -2,7 +2,7 @@
 #
 # It compiles its own copy of the few files of base/ and docker/ that it needs, because their libraries
 # would bring in the event loop and Linux's interfaces. These files and clients/cli use only POSIX.
-set(sources clients/cli/main.cc)
+file(GLOB sources CONFIGURE_DEPENDS clients/cli/main.cc clients/api/*.cc)
 foreach(name base64 command digest duration fields http http_heads json json_scanner private_file
              size spelling text text_file tls url yaml_tree)
   list(APPEND sources base/${name}.cc)
@@ -15,12 +15,11 @@ endforeach()
 add_executable(docker-drover ${sources})
 set_target_properties(docker-drover PROPERTIES UNITY_BUILD ON UNITY_BUILD_BATCH_SIZE 0)
 target_include_directories(docker-drover SYSTEM PRIVATE ${RapidJSON_INCLUDE_DIRS} ${YAML_INCLUDE_DIRS})
-target_compile_options(docker-drover PRIVATE -Os)
 if(TARGET drover-cli)
-  add_dependencies(docker-drover drover-cli drover-api)
-  target_link_libraries(docker-drover PRIVATE $<TARGET_FILE:drover-cli> $<TARGET_FILE:drover-api>)
+  add_dependencies(docker-drover drover-cli)
+  target_link_libraries(docker-drover PRIVATE $<TARGET_FILE:drover-cli>)
 else()
-  file(GLOB commands CONFIGURE_DEPENDS clients/cli/*.cc clients/api/*.cc)
+  file(GLOB commands CONFIGURE_DEPENDS clients/cli/*.cc)
   target_sources(docker-drover PRIVATE ${commands})
   set_source_files_properties(${commands} PROPERTIES UNITY_GROUP commands)
   set_source_files_properties(${sources} PROPERTIES UNITY_GROUP shared)

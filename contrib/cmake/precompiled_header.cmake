@@ -1,6 +1,6 @@
 # drover_precompile(TARGET) makes the target use a shared precompiled header, if DROVER_PRECOMPILE
 # is on. The header has only libraries, so no change to the project invalidates it.
-# drover_precompile(TARGET SMALL) also optimizes the target for size in a release build.
+# drover_precompile(TARGET FAST) also optimizes the target for speed in a release build.
 
 # A header is valid only for the flags that it was built with.
 function(add_precompiled_header target)
@@ -27,15 +27,15 @@ if(DROVER_PRECOMPILE)
   target_compile_options(drover-flags INTERFACE -pthread)
   add_precompiled_header(drover-precompiled)
   if(CMAKE_BUILD_TYPE STREQUAL Release)
-    add_precompiled_header(drover-precompiled-small -Os)
+    add_precompiled_header(drover-precompiled-fast -O2)
   endif()
 endif()
 
 function(drover_precompile target)
   set(header drover-precompiled)
-  if(SMALL IN_LIST ARGN AND CMAKE_BUILD_TYPE STREQUAL Release)
-    target_compile_options(${target} PRIVATE -Os)
-    set(header drover-precompiled-small)
+  if(FAST IN_LIST ARGN AND CMAKE_BUILD_TYPE STREQUAL Release)
+    target_compile_options(${target} PRIVATE -O2)
+    set(header drover-precompiled-fast)
   endif()
   if(DROVER_PRECOMPILE)
     target_precompile_headers(${target} REUSE_FROM ${header})

@@ -1,7 +1,5 @@
 #include "operations/zones/dns_message.h"
 
-// Without this, ldns defines bool as a macro.
-#define HAVE_STDBOOL_H 1
 #include <ldns/ldns.h>
 
 #include <algorithm>

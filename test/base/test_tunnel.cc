@@ -40,17 +40,25 @@ std::string joined(const char* about, Script client, Script engine) {
   return fault;
 }
 
-const std::string in = pattern(500'000, 1), out = pattern(500'000, 2);
+// Not constants, which every test's process would compute.
+std::string inward() {
+  return pattern(500'000, 1);
+}
+std::string outward() {
+  return pattern(500'000, 2);
+}
 
 }  // namespace
 
 Test(tunnel, carries_both_directions_and_each_half_close) {
-  joined("the client ends first", {says(in), ends(), hears(out), hearsEnd()},
-         {hears(in), hearsEnd(), says(out)});
-  joined("the engine ends first", {hears(out), hearsEnd(), says(in)},
-         {says(out), ends(), hears(in), hearsEnd()});
-  joined("the client says nothing", {ends(), hears(out), hearsEnd()}, {hearsEnd(), says(out)});
-  joined("the engine says nothing", {says(in), hearsEnd()}, {hears(in), ends(), hearsEnd()});
+  joined("the client ends first", {says(inward()), ends(), hears(outward()), hearsEnd()},
+         {hears(inward()), hearsEnd(), says(outward())});
+  joined("the engine ends first", {hears(outward()), hearsEnd(), says(inward())},
+         {says(outward()), ends(), hears(inward()), hearsEnd()});
+  joined("the client says nothing", {ends(), hears(outward()), hearsEnd()},
+         {hearsEnd(), says(outward())});
+  joined("the engine says nothing", {says(inward()), hearsEnd()},
+         {hears(inward()), ends(), hearsEnd()});
   joined("neither says anything", {ends(), hearsEnd()}, {hearsEnd()});
   Script client, engine;
   for (int i = 0; i < 50; i++) {
@@ -65,10 +73,10 @@ Test(tunnel, carries_both_directions_and_each_half_close) {
 
 Test(tunnel, ends_when_the_engine_is_gone_and_all_is_delivered) {
   cr_expect_eq(joined("at once", {hearsEnd()}, {}), "");
-  cr_expect_eq(joined("behind bytes", {hears(out), hearsEnd()}, {says(out)}), "");
+  cr_expect_eq(joined("behind bytes", {hears(outward()), hearsEnd()}, {says(outward())}), "");
   Cue ended;
-  cr_expect_eq(joined("after its half", {hears(out), hearsEnd(), gives(ended), hearsEnd()},
-                      {says(out), ends(), awaits(ended)}),
+  cr_expect_eq(joined("after its half", {hears(outward()), hearsEnd(), gives(ended), hearsEnd()},
+                      {says(outward()), ends(), awaits(ended)}),
                "");
 }
 

@@ -250,14 +250,14 @@ Test(wire_format, fields_keep_their_numbers_and_types) {
 
 // What a newer node adds without a new version.
 Test(wire_format, unknown_fields_and_bodies_are_skipped) {
-  wire::Message message;
+  wire::Message parsed;
   std::string known = messages().at("gossip").SerializeAsString();
-  cr_assert(message.ParseFromString(known + *fromHex("ba06026869")), "field 103, \"hi\"");
-  cr_expect_eq(message.updates_size(), 1);
-  cr_expect_eq(message.body_case(), wire::Message::kGossip);
-  std::string head = ::message().SerializeAsString();
-  cr_assert(message.ParseFromString(head + *fromHex("b20900")), "a body of number 150");
-  cr_expect_eq(message.body_case(), wire::Message::BODY_NOT_SET);
+  cr_assert(parsed.ParseFromString(known + *fromHex("ba06026869")), "field 103, \"hi\"");
+  cr_expect_eq(parsed.updates_size(), 1);
+  cr_expect_eq(parsed.body_case(), wire::Message::kGossip);
+  std::string head = message().SerializeAsString();
+  cr_assert(parsed.ParseFromString(head + *fromHex("b20900")), "a body of number 150");
+  cr_expect_eq(parsed.body_case(), wire::Message::BODY_NOT_SET);
 }
 
 // A new version needs a line in docs/design/formats.md, and golden files beside those of before.

@@ -27,7 +27,7 @@ std::string lookedFor(const std::string& text) {
 }  // namespace
 
 Test(image_reference, is_read_as_a_real_engine_reads_it) {
-  std::ifstream table(std::string(DROVER_TEST_DATA) + "/image_references.txt");
+  std::ifstream table(DROVER_SOURCE_DIR "/test/docker/image_references.txt");
   size_t rows = 0;
   for (std::string line; std::getline(table, line);) {
     if (line.starts_with('#')) continue;

@@ -150,7 +150,7 @@ Test(fields, allowed_fields_reach_the_engine_unchanged) {
 }
 
 Test(fields, every_field_of_the_api_is_classified) {
-  std::ifstream file(DROVER_TEST_DATA "/api_fields.txt");
+  std::ifstream file(DROVER_SOURCE_DIR "/test/access/allowlist/api_fields.txt");
   size_t count = 0;
   for (std::string line; std::getline(file, line);) {
     if (line.starts_with('#')) continue;

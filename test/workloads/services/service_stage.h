@@ -36,8 +36,8 @@ inline services::Service serviceOf(const std::string& spec) {
   return service;
 }
 
-struct ServiceWorld {
-  explicit ServiceWorld(services::Service asked, unsigned seed = 1)
+struct ServiceStage {
+  explicit ServiceStage(services::Service asked, unsigned seed = 1)
       : service(std::move(asked)), random(seed) {
     for (const char* each : {"a", "b", "c"}) nodes[each] = {};
   }

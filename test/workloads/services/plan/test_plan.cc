@@ -21,7 +21,7 @@ std::string updating(const char* how) {
 }  // namespace
 
 Test(plan, makes_what_is_missing_and_drops_what_is_too_much) {
-  ServiceWorld world(serviceOf(specJson(three)));
+  ServiceStage world(serviceOf(specJson(three)));
   world.run(seconds(2));
   cr_expect_eq(world.running().size(), 3);
   world.write(specJson(R"({"Replicated":{"Replicas":5}})"));
@@ -34,7 +34,7 @@ Test(plan, makes_what_is_missing_and_drops_what_is_too_much) {
 }
 
 Test(plan, starts_one_that_has_ended_again_after_its_delay) {
-  ServiceWorld world(serviceOf(specJson(R"({"Replicated":{"Replicas":1}})")));
+  ServiceStage world(serviceOf(specJson(R"({"Replicated":{"Replicas":1}})")));
   world.run(seconds(2));
   Task& first = world.tasks.begin()->second;
   world.enter(first, State::failed);
@@ -49,7 +49,7 @@ Test(plan, starts_one_that_has_ended_again_after_its_delay) {
 Test(plan, restarts_no_more_often_than_it_may) {
   std::string spec = R"({"Name":"w","TaskTemplate":{"ContainerSpec":{"Image":"i","Args":["bad"]},)"
                      R"("RestartPolicy":{"Condition":"on-failure","MaxAttempts":2,"Delay":0}}})";
-  ServiceWorld world(serviceOf(spec));
+  ServiceStage world(serviceOf(spec));
   world.run(seconds(20));
   cr_expect_eq(world.tasks.size(), 3, "the first and two more");
   cr_expect_eq(world.count(State::failed), 3);
@@ -60,7 +60,7 @@ Test(plan, what_ends_well_is_followed_by_another_one_only_if_that_is_asked_for) 
     std::string spec = R"({"Name":"w","TaskTemplate":{"ContainerSpec":{"Image":"i"},)"
                        R"("RestartPolicy":{"Delay":0,"Condition":")" +
                        std::string(condition) + "\"}}}";
-    ServiceWorld world(serviceOf(spec));
+    ServiceStage world(serviceOf(spec));
     world.run(seconds(1));
     world.enter(world.tasks.begin()->second, State::complete);
     world.run(seconds(1));
@@ -69,7 +69,7 @@ Test(plan, what_ends_well_is_followed_by_another_one_only_if_that_is_asked_for) 
 }
 
 Test(plan, replaces_the_tasks_of_a_host_that_is_lost) {
-  ServiceWorld world(serviceOf(specJson(three)));
+  ServiceStage world(serviceOf(specJson(three)));
   world.run(seconds(2));
   std::string lost = world.tasks.begin()->second.node;
   world.nodes[lost] = {.isLost = true, .keeps = true, .takes = false};
@@ -82,7 +82,7 @@ Test(plan, replaces_the_tasks_of_a_host_that_is_lost) {
 }
 
 Test(plan, whoever_follows_one_that_does_not_end_waits_for_that) {
-  ServiceWorld world(serviceOf(specJson(R"({"Replicated":{"Replicas":1}})")));
+  ServiceStage world(serviceOf(specJson(R"({"Replicated":{"Replicas":1}})")));
   world.run(seconds(2));
   Task& old = world.tasks.begin()->second;
   old.desired = Desired::shutdown;
@@ -102,7 +102,7 @@ Test(plan, whoever_follows_one_that_does_not_end_waits_for_that) {
 }
 
 Test(plan, tasks_leave_a_drained_node_when_others_have_their_place) {
-  ServiceWorld world(serviceOf(specJson(three)));
+  ServiceStage world(serviceOf(specJson(three)));
   world.run(seconds(2));
   std::string drained = world.tasks.begin()->second.node;
   world.nodes[drained] = {.isLost = false, .keeps = false, .takes = false};
@@ -115,7 +115,7 @@ Test(plan, tasks_leave_a_drained_node_when_others_have_their_place) {
 }
 
 Test(plan, a_task_on_a_drained_node_overlaps_with_its_replacement_for_a_second) {
-  ServiceWorld world(serviceOf(specJson(R"({"Replicated":{"Replicas":1}})")));
+  ServiceStage world(serviceOf(specJson(R"({"Replicated":{"Replicas":1}})")));
   world.run(seconds(2));
   const Task& old = world.tasks.begin()->second;
   world.nodes[old.node] = {.isLost = false, .keeps = false, .takes = false};
@@ -129,7 +129,7 @@ Test(plan, a_task_on_a_drained_node_overlaps_with_its_replacement_for_a_second) 
 Test(plan, tasks_move_to_nodes_that_join_if_that_is_asked_for) {
   for (bool asks : {false, true}) {
     const char* labels = asks ? R"(,"Labels":{"io.drover.rebalance.after":"2s"})" : "";
-    ServiceWorld world(serviceOf(specJson(R"({"Replicated":{"Replicas":6}})", "sleep", labels)));
+    ServiceStage world(serviceOf(specJson(R"({"Replicated":{"Replicas":6}})", "sleep", labels)));
     world.nodes = {{"a", {}}};
     world.run(seconds(2));
     world.nodes = {{"a", {}}, {"b", {}}, {"c", {}}, {"d", {}}};
@@ -147,7 +147,7 @@ Test(plan, tasks_move_to_nodes_that_join_if_that_is_asked_for) {
 }
 
 Test(plan, who_has_to_leave_goes_also_if_there_is_no_other_node) {
-  ServiceWorld world(serviceOf(specJson(R"({"Replicated":{"Replicas":1}})")));
+  ServiceStage world(serviceOf(specJson(R"({"Replicated":{"Replicas":1}})")));
   world.run(seconds(2));
   for (auto& [id, node] : world.nodes) node.keeps = node.takes = false;
   world.tick();
@@ -158,7 +158,7 @@ Test(plan, who_has_to_leave_goes_also_if_there_is_no_other_node) {
 }
 
 Test(plan, a_global_service_has_one_task_on_each_node_that_takes_it) {
-  ServiceWorld world(serviceOf(specJson(R"({"Global":{}})")));
+  ServiceStage world(serviceOf(specJson(R"({"Global":{}})")));
   world.nodes["c"].takes = world.nodes["c"].keeps = false;
   world.run(seconds(2));
   cr_expect(world.running() == (std::map<std::string, int>{{"a", 1}, {"b", 1}}));
@@ -177,7 +177,7 @@ Test(plan, an_update_replaces_no_more_at_a_time_than_it_may) {
   for (const Case& each : {Case{R"({"Parallelism":2})", 4, 1}, Case{R"({"Parallelism":1})", 5, 1},
                            Case{R"({"Parallelism":3,"Order":"start-first"})", 6, 2}}) {
     std::string six = R"({"Replicated":{"Replicas":6}})";
-    ServiceWorld world(serviceOf(specJson(six, "one", updating(each.how))));
+    ServiceStage world(serviceOf(specJson(six, "one", updating(each.how))));
     world.run(seconds(3));
     world.write(specJson(six, "two", updating(each.how)));
     bool wasUpdating = false;
@@ -202,7 +202,7 @@ Test(plan, an_update_waits_for_a_word_after_its_canaries) {
     return json.replace(json.find(image), image.size(),
                         image + R"(,"Labels":{"io.drover.update.canary":"1"})");
   };
-  ServiceWorld world(serviceOf(spec("one")));
+  ServiceStage world(serviceOf(spec("one")));
   world.run(seconds(3));
   world.write(spec("two"));
   world.run(seconds(20));
@@ -222,7 +222,7 @@ Test(plan, an_update_waits_for_a_word_after_its_canaries) {
 
 Test(plan, a_delay_is_waited_for_between_tasks) {
   std::string how = updating(R"({"Parallelism":1,"Delay":10000000000})");
-  ServiceWorld world(serviceOf(specJson(three, "one", how)));
+  ServiceStage world(serviceOf(specJson(three, "one", how)));
   world.run(seconds(2));
   world.write(specJson(three, "two", how));
   auto updated = [&] {
@@ -242,7 +242,7 @@ Test(plan, a_bad_update_pauses_or_goes_back_and_leaves_good_tasks_alone) {
       std::string how = updating((std::string(R"({"Parallelism":1,"FailureAction":")") + action +
                                   R"(","Order":")" + order + "\"}")
                                      .c_str());
-      ServiceWorld world(serviceOf(specJson(three, "good", how)));
+      ServiceStage world(serviceOf(specJson(three, "good", how)));
       world.run(seconds(2));
       std::map<std::string, Task> before = world.tasks;
       world.write(specJson(three, "bad", how));
@@ -269,7 +269,7 @@ Test(plan, a_bad_update_pauses_or_goes_back_and_leaves_good_tasks_alone) {
 
 Test(plan, failures_up_to_the_ratio_are_borne) {
   std::string how = updating(R"({"Parallelism":1,"MaxFailureRatio":0.5})");
-  ServiceWorld world(serviceOf(specJson(three, "one", how)));
+  ServiceStage world(serviceOf(specJson(three, "one", how)));
   world.run(seconds(2));
   world.write(specJson(three, "two", how));
   bool hasFailed = false;
@@ -287,7 +287,7 @@ Test(plan, failures_up_to_the_ratio_are_borne) {
 }
 
 Test(plan, a_task_that_never_runs_fails_its_update_in_the_end) {
-  ServiceWorld world(serviceOf(specJson(three, "one")));
+  ServiceStage world(serviceOf(specJson(three, "one")));
   world.run(seconds(2));
   for (auto& [id, node] : world.nodes) node.takes = false;
   world.write(specJson(three, "two"));
@@ -300,7 +300,7 @@ Test(plan, a_task_that_never_runs_fails_its_update_in_the_end) {
 
 Test(plan, a_job_runs_until_so_many_have_ended_well) {
   std::string mode = R"({"ReplicatedJob":{"MaxConcurrent":2,"TotalCompletions":5}})";
-  ServiceWorld world(serviceOf(specJson(mode)));
+  ServiceStage world(serviceOf(specJson(mode)));
   size_t most = 0;
   for (int i = 0; i < 300; i++) {
     world.tick();
@@ -323,7 +323,7 @@ Test(plan, a_job_runs_until_so_many_have_ended_well) {
 }
 
 Test(plan, a_global_job_runs_once_on_each_node) {
-  ServiceWorld world(serviceOf(specJson(R"({"GlobalJob":{}})")));
+  ServiceStage world(serviceOf(specJson(R"({"GlobalJob":{}})")));
   for (int i = 0; i < 50; i++) {
     world.tick();
     for (auto& [id, task] : world.tasks)
@@ -336,7 +336,7 @@ Test(plan, a_global_job_runs_once_on_each_node) {
 }
 
 Test(plan, keeps_a_few_tasks_that_have_ended) {
-  ServiceWorld world(serviceOf(specJson(R"({"Replicated":{"Replicas":1}})", "bad")));
+  ServiceStage world(serviceOf(specJson(R"({"Replicated":{"Replicas":1}})", "bad")));
   world.run(seconds(60));
   cr_expect_eq(world.count(State::failed), 5);
 }
@@ -351,7 +351,7 @@ Test(plan, comes_to_what_the_spec_says_from_wherever_it_is) {
   const unsigned long seeds = test::seedCount(300);
   for (unsigned seed = 1; seed <= seeds; seed++) {
     const char* labels = seed % 2 ? "" : R"(,"Labels":{"io.drover.rebalance.after":"1s"})";
-    ServiceWorld world(serviceOf(specJson(three, "zero")), seed);
+    ServiceStage world(serviceOf(specJson(three, "zero")), seed);
     auto draw = [&](size_t below) { return world.random() % below; };
     for (int i = 0; i < 400; i++) {
       if (draw(40) == 0) {

@@ -12,8 +12,8 @@ namespace {
 
 constexpr const char* oneReplica = R"({"Replicated":{"Replicas":1}})";
 
-ServiceWorld runningWorld(const char* mode, const std::string& more = "") {
-  ServiceWorld world(serviceOf(specJson(mode, "first", more)));
+ServiceStage runningWorld(const char* mode, const std::string& more = "") {
+  ServiceStage world(serviceOf(specJson(mode, "first", more)));
   world.run(seconds(2));
   return world;
 }
@@ -21,7 +21,7 @@ ServiceWorld runningWorld(const char* mode, const std::string& more = "") {
 }  // namespace
 
 Test(preparation, the_old_task_runs_during_a_slow_pull_and_stops_before_the_new_one_starts) {
-  ServiceWorld world = runningWorld(oneReplica);
+  ServiceStage world = runningWorld(oneReplica);
   const Task& old = world.tasks.begin()->second;
   world.isPulling = true;
   world.write(specJson(oneReplica, "second"));
@@ -40,7 +40,7 @@ Test(preparation, a_rejected_task_stops_nothing_whatever_the_failure_action) {
   for (const char* mode : {oneReplica, R"({"Global":{}})"}) {
     for (const std::string action : {"pause", "rollback", "continue"}) {
       const std::string how = R"(,"UpdateConfig":{"FailureAction":")" + action + "\"}";
-      ServiceWorld world = runningWorld(mode, how);
+      ServiceStage world = runningWorld(mode, how);
       const std::map<std::string, Task> before = world.tasks;
       world.write(specJson(mode, "missing", how));
       world.run(seconds(60));
@@ -52,7 +52,7 @@ Test(preparation, a_rejected_task_stops_nothing_whatever_the_failure_action) {
 }
 
 Test(preparation, the_pause_after_rejections_ends_when_a_node_comes_up) {
-  ServiceWorld world(serviceOf(specJson(oneReplica, "missing")));
+  ServiceStage world(serviceOf(specJson(oneReplica, "missing")));
   world.run(seconds(200));
   for (const int made = world.made; world.made == made;) world.tick();
   const int made = world.made;
@@ -64,7 +64,7 @@ Test(preparation, the_pause_after_rejections_ends_when_a_node_comes_up) {
 }
 
 Test(preparation, constraints_that_no_node_meets_stop_nothing) {
-  ServiceWorld world = runningWorld(oneReplica);
+  ServiceStage world = runningWorld(oneReplica);
   const Task& old = world.tasks.begin()->second;
   world.service.asked.constraints = {"node.labels.disk==sdd"};
   for (auto& [id, node] : world.nodes) node.keeps = node.takes = false;
@@ -82,7 +82,7 @@ Test(preparation, constraints_that_no_node_meets_stop_nothing) {
 
 Test(preparation, an_update_that_changes_the_node_pauses_after_its_first_failure) {
   constexpr const char* three = R"({"Replicated":{"Replicas":3}})";
-  ServiceWorld world = runningWorld(three);
+  ServiceStage world = runningWorld(three);
   world.write(specJson(three, "bad"));
   world.service.asked.constraints = {"node.hostname==d"};
   for (auto& [id, node] : world.nodes) node.keeps = node.takes = false;
@@ -99,7 +99,7 @@ Test(preparation, an_update_that_changes_the_node_pauses_after_its_first_failure
 
 Test(preparation, a_failed_update_that_continues_stops_no_further_task) {
   constexpr const char* two = R"({"Replicated":{"Replicas":2}})";
-  ServiceWorld world = runningWorld(two);
+  ServiceStage world = runningWorld(two);
   world.write(specJson(two, "bad"));
   for (int attempt = 0; attempt < 5; attempt++) {
     world.run(seconds(20 + attempt));
@@ -114,7 +114,7 @@ Test(preparation, a_failed_update_that_continues_stops_no_further_task) {
 
 Test(preparation, a_slot_that_a_paused_update_has_not_reached_keeps_its_version) {
   constexpr const char* two = R"({"Replicated":{"Replicas":2}})";
-  ServiceWorld world = runningWorld(two);
+  ServiceStage world = runningWorld(two);
   const std::string earlier = world.service.revision;
   world.write(specJson(two, "bad"));
   world.run(seconds(20));
@@ -129,7 +129,7 @@ Test(preparation, a_slot_that_a_paused_update_has_not_reached_keeps_its_version)
 }
 
 Test(preparation, after_a_rejected_update_the_previous_version_is_restarted) {
-  ServiceWorld world = runningWorld(oneReplica);
+  ServiceStage world = runningWorld(oneReplica);
   Task& old = world.tasks.begin()->second;
   const std::string revision = old.revision;
   world.write(specJson(oneReplica, "missing"));
@@ -143,7 +143,7 @@ Test(preparation, after_a_rejected_update_the_previous_version_is_restarted) {
 
 Test(preparation, a_version_that_was_rolled_back_is_not_restarted_after_a_rejected_update) {
   const std::string startFirst = R"(,"UpdateConfig":{"Order":"start-first"})";
-  ServiceWorld world = runningWorld(oneReplica, startFirst);
+  ServiceStage world = runningWorld(oneReplica, startFirst);
   Task& old = world.tasks.begin()->second;
   const std::string revision = old.revision;
   Task failed = old;
@@ -166,7 +166,7 @@ Test(preparation, a_version_that_was_rolled_back_is_not_restarted_after_a_reject
 }
 
 Test(preparation, a_worker_that_fails_during_a_paused_update_is_restarted_as_it_was) {
-  ServiceWorld world = runningWorld(oneReplica);
+  ServiceStage world = runningWorld(oneReplica);
   Task& old = world.tasks.begin()->second;
   const std::string revision = old.revision;
   world.write(specJson(oneReplica, "missing"));
@@ -180,7 +180,7 @@ Test(preparation, a_worker_that_fails_during_a_paused_update_is_restarted_as_it_
 }
 
 Test(preparation, a_version_that_has_started_is_not_replaced_with_the_previous_one) {
-  ServiceWorld world = runningWorld(oneReplica);
+  ServiceStage world = runningWorld(oneReplica);
   world.write(specJson(oneReplica, "bad"));
   world.run(seconds(10));
   cr_expect(world.service.status.state == UpdateStatus::State::paused);
@@ -190,7 +190,7 @@ Test(preparation, a_version_that_has_started_is_not_replaced_with_the_previous_o
 Test(preparation, a_version_that_outlived_a_start_first_update_survives_its_task) {
   const std::string startFirst = R"(,"UpdateConfig":{"Order":"start-first"})";
   for (const std::string event : {"crash", "drain", "loss"}) {
-    ServiceWorld world = runningWorld(oneReplica, startFirst);
+    ServiceStage world = runningWorld(oneReplica, startFirst);
     Task& old = world.tasks.begin()->second;
     const std::string revision = old.revision;
     world.write(specJson(oneReplica, "bad", startFirst));
@@ -210,7 +210,7 @@ Test(preparation, a_version_that_outlived_a_start_first_update_survives_its_task
 Test(preparation, the_earlier_version_returns_after_a_start_first_task_ends_while_monitored) {
   const std::string startFirst = R"(,"UpdateConfig":{"Order":"start-first","Monitor":5000000000})";
   for (const State end : {State::failed, State::complete}) {
-    ServiceWorld world = runningWorld(oneReplica, startFirst);
+    ServiceStage world = runningWorld(oneReplica, startFirst);
     const Task& old = world.tasks.begin()->second;
     world.write(specJson(oneReplica, "second", startFirst));
     world.run(seconds(4));
@@ -229,7 +229,7 @@ Test(preparation, a_scale_down_removes_the_unverified_version_first) {
   const std::string slow =
       R"(,"UpdateConfig":{"Parallelism":1,"Delay":20000000000,"Monitor":20000000000})";
   for (const bool isCanary : {false, true}) {
-    ServiceWorld world = runningWorld(two, slow);
+    ServiceStage world = runningWorld(two, slow);
     world.write(specJson(two, "second", slow));
     world.service.asked.canaries = isCanary ? 1 : 0;
     world.run(seconds(isCanary ? 40 : 5));
@@ -243,7 +243,7 @@ Test(preparation, a_scale_down_removes_the_unverified_version_first) {
 Test(preparation, a_rollback_pauses_if_the_task_that_it_brings_back_fails) {
   const std::string policy =
       R"(,"UpdateConfig":{"FailureAction":"rollback","Monitor":5000000000},"RollbackConfig":{"Monitor":20000000000})";
-  ServiceWorld world = runningWorld(oneReplica, policy);
+  ServiceStage world = runningWorld(oneReplica, policy);
   world.write(specJson(oneReplica, "bad", policy));
   world.run(seconds(10));
   cr_assert(world.service.status.state == UpdateStatus::State::rollbackStarted);
@@ -255,7 +255,7 @@ Test(preparation, a_rollback_pauses_if_the_task_that_it_brings_back_fails) {
 Test(preparation, the_later_version_returns_if_a_start_first_rollback_fails_within_its_monitor) {
   const std::string policy =
       R"(,"UpdateConfig":{"Monitor":5000000000},"RollbackConfig":{"Order":"start-first","Monitor":30000000000})";
-  ServiceWorld world = runningWorld(oneReplica, policy);
+  ServiceStage world = runningWorld(oneReplica, policy);
   world.write(specJson(oneReplica, "second", policy));
   world.run(seconds(20));
   const std::string second = world.service.revision;
@@ -270,7 +270,7 @@ Test(preparation, the_later_version_returns_if_a_start_first_rollback_fails_with
 }
 
 Test(preparation, a_paused_update_to_a_version_that_ran_earlier_leaves_the_running_task) {
-  ServiceWorld world = runningWorld(oneReplica);
+  ServiceStage world = runningWorld(oneReplica);
   world.write(specJson(oneReplica, "second"));
   world.run(seconds(20));
   const Task& running = world.tasks.rbegin()->second;

@@ -9,7 +9,7 @@ using namespace services;
 using namespace test;
 
 Test(progress, a_task_on_a_lost_node_does_not_count_as_running) {
-  ServiceWorld world(serviceOf(specJson(R"({"Replicated":{"Replicas":1}})")));
+  ServiceStage world(serviceOf(specJson(R"({"Replicated":{"Replicas":1}})")));
   world.run(seconds(2));
   const std::string node = world.tasks.begin()->second.node;
   cr_expect_eq(progressOf(world.service, world.all()).running, 1);
@@ -22,7 +22,7 @@ Test(progress, a_task_on_a_lost_node_does_not_count_as_running) {
 }
 
 Test(progress, a_global_service_is_degraded_only_if_all_its_nodes_are_lost) {
-  ServiceWorld world(serviceOf(specJson(R"({"Global":{}})")));
+  ServiceStage world(serviceOf(specJson(R"({"Global":{}})")));
   world.run(seconds(2));
   const Progress some = progressOf(world.service, world.all(), {"a"});
   cr_expect(some.running == 2 && some.desired == 2);
@@ -32,7 +32,7 @@ Test(progress, a_global_service_is_degraded_only_if_all_its_nodes_are_lost) {
 
 Test(progress, a_global_service_misses_a_task_that_is_not_restarted) {
   for (const bool isPaused : {false, true}) {
-    ServiceWorld world(serviceOf(specJson(R"({"Global":{}})")));
+    ServiceStage world(serviceOf(specJson(R"({"Global":{}})")));
     world.service.asked.restart.condition = RestartPolicy::Condition::none;
     world.run(seconds(2));
     const std::string node = world.tasks.begin()->second.node;
@@ -52,7 +52,7 @@ Test(progress, a_step_that_exits_with_0_completes_its_update) {
            R"("},"RestartPolicy":{"Condition":"none"}})" + more + "}";
   };
   for (const char* ports : {"", R"(,"EndpointSpec":{"Ports":[{"TargetPort":80}]})"}) {
-    ServiceWorld world(serviceOf(step("one", ports)));
+    ServiceStage world(serviceOf(step("one", ports)));
     for (int i = 0; i < 200; i++) {
       if (i == 50) world.write(step("two", ports));
       world.tick();
@@ -69,7 +69,7 @@ Test(progress, a_step_that_exits_with_0_completes_its_update) {
 }
 
 Test(progress, an_update_of_a_global_service_skips_a_paused_node_until_it_is_active) {
-  ServiceWorld world(serviceOf(specJson(R"({"Global":{}})")));
+  ServiceStage world(serviceOf(specJson(R"({"Global":{}})")));
   world.run(seconds(2));
   const Task old = world.tasks.begin()->second;
   const PlanNode active = world.nodes[old.node];
@@ -87,7 +87,7 @@ Test(progress, an_update_of_a_global_service_skips_a_paused_node_until_it_is_act
 
 Test(progress, the_only_writer_of_a_directory_stops_before_it_starts_on_another_node) {
   for (const bool isReadOnly : {false, true}) {
-    ServiceWorld world(serviceOf(
+    ServiceStage world(serviceOf(
         std::string(R"({"Name":"db","TaskTemplate":{"ContainerSpec":{"Image":"busybox","Mounts":)"
                     R"([{"Type":"bind","Source":"/mnt/nfs","Target":"/data","ReadOnly":)") +
         (isReadOnly ? "true" : "false") + "}]}}}"));
