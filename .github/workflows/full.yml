@@ -11,8 +11,8 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        part: [gate, static, sanitizers, arm64, random, current-1, current-2, current-3, current-4, legacy-1, legacy-2, legacy-3,
-               operator, manual, install, vm, fresh]
+        part: [gate, static, sanitizers, random, integration-1, integration-2, integration-3, integration-4, legacy, operator,
+               manual, arm64, install, vm, fresh]
     uses: ./.github/workflows/part.yml
     with:
       part: ${{ matrix.part }}
