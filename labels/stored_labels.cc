@@ -9,10 +9,4 @@ std::string_view currentKey(std::string_view stored) {
   return stored;
 }
 
-std::string renamedLabelError(std::string_view key) {
-  const std::string_view current = currentKey(key);
-  if (current == key) return {};
-  return std::string(key) + ": this label was renamed; use " + std::string(current);
-}
-
 }  // namespace labels

@@ -6,7 +6,6 @@
 
 #include "base/offload.h"
 #include "base/url.h"
-#include "labels/stored_labels.h"
 #include "labels/update_labels.h"
 #include "proxy/guard/joined_namespaces.h"
 #include "proxy/guard/predecessor_check.h"
@@ -30,14 +29,6 @@ bool isBackendOf(const labels::Routes& routes, const std::string& container,
     return each.route && std::ranges::count(routes.routers, name, &labels::Router::name) > 0 &&
            std::ranges::count(each.route->servers, container, &ingress::Server::container) > 0;
   });
-}
-
-// Only a client's request is checked. A container that the cluster recreates keeps its labels.
-void refuseRenamedLabels(const orchestrator::CreateOrder& order) {
-  for (const auto& each : order.asked.policy.labels) {
-    if (const std::string error = labels::renamedLabelError(each.first); !error.empty())
-      throw base::ApiError(400, error);
-  }
 }
 
 }  // namespace
@@ -124,7 +115,6 @@ base::Task<> CreateCalls::place(Exchange& exchange, RouteMatch match) {
     co_await refuseContentType(exchange, parts_.local.engine());
     co_return;
   }
-  refuseRenamedLabels(order);
   // Compose 2.26 names an external network by its listed ID, which can belong to another node than
   // that of the container to replace.
   if (!order.asked.policy.replaces.empty()) {
@@ -191,7 +181,6 @@ bool CreateCalls::isOfFormerDriver(const base::Head& request) const {
 
 base::Task<> CreateCalls::explain(Exchange& exchange, RouteMatch match) {
   orchestrator::CreateOrder order = co_await read(exchange, match);
-  refuseRenamedLabels(order);
   std::vector<std::string> warnings = order.asked.warnings;
   orchestrator::ContainerCreate::Explained explained =
       co_await parts_.creation.explain(std::move(order));

@@ -195,14 +195,6 @@ Test(container_create, refusals_come_in_order_the_request_then_its_name_then_its
   cr_expect_eq(ask("db", R"("HostConfig":{})").status, 201, "the name was given back");
 }
 
-Test(container_create, a_new_container_cannot_have_a_renamed_label) {
-  Hosts hosts(1);
-  hosts.one().engine.images = {"app"};
-  const std::string body = create("app", R"("Labels":{"io.drover.drain":"1s"})");
-  expectRefused(hosts.one().ask("POST", "/containers/create", body), 400,
-                "use io.drover.drain-timeout");
-}
-
 Test(container_create, when_a_node_refuses_the_next_best_one_is_tried) {
   Hosts hosts(2);
   for (const std::unique_ptr<Host>& each : hosts.hosts) each->engine.images = {"app"};

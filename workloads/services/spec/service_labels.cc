@@ -42,14 +42,13 @@ bool isContainerKey(const std::string& key) {
 }
 
 std::string serviceLabelError(const std::string& key, const std::string& value) {
-  if (std::string error = labels::renamedLabelError(key); !error.empty()) return error;
   if (std::ranges::contains(sharedKeys, key)) {
     const labels::Decoded decoded = labels::decode(labels::Labels{{key, value}});
     return decoded.problem ? decoded.problem->message() : std::string();
   }
   const std::string lowerKey = base::lowered(key);
   if (!lowerKey.starts_with(droverPrefix) || isContainerKey(key) ||
-      std::ranges::contains(serviceOnlyKeys, key))
+      std::ranges::contains(serviceOnlyKeys, labels::currentKey(key)))
     return {};
   std::string nearest = base::nearest(lowerKey, {serviceOnlyKeys.begin(), serviceOnlyKeys.end()});
   if (nearest.empty())
@@ -96,8 +95,6 @@ std::vector<std::string> labelErrors(const ServiceSpec& spec) {
   std::vector<std::string> errors = routeLabelErrors(spec);
   errors.push_back(labels::protectedLabelError(spec.json));
   errors.push_back(cronError(spec));
-  for (const auto& each : taskLabelsOf(spec))
-    errors.push_back(labels::renamedLabelError(each.first));
   for (const auto& [key, value] : base::textMap(spec.json, "Labels")) {
     errors.push_back(serviceLabelError(key, value));
     if (labels::isNetworkPolicyLabel(key) && taskLabelsOf(spec)[key] != value)

@@ -120,8 +120,8 @@ std::string hostNetworkFault(const Spec& spec) {
 
 // Of the service's own labels.
 std::string labelsFault(const Value& own, const Spec& spec) {
-  for (const char* key :
-       {"io.drover.update.keep", "io.drover.update.deadline", "io.drover.rebalance.after"}) {
+  for (const char* key : {"io.drover.update.keep", "io.drover.upgrade.keep",
+                          "io.drover.update.deadline", "io.drover.rebalance.after"}) {
     if (isGiven(own, key) && !base::parseDuration(text(own, key)))
       return std::string("label ") + key + " must be a duration, such as 5m or 24h";
   }

@@ -4,7 +4,6 @@
 #include <map>
 
 #include "base/merge_patch.h"
-#include "labels/stored_labels.h"
 #include "workloads/services/spec/spec_json.h"
 
 namespace services {
@@ -26,17 +25,6 @@ void setText(Value& object, const char* name, const std::string& text, Memory& m
   object.AddMember(Value(name, memory), Value(text.c_str(), memory), memory);
 }
 
-// A clone is a new service, so it cannot have the earlier keys of the original's labels.
-void renameStoredLabels(Value& owner, Memory& memory) {
-  for (const auto& [key, value] : base::textMap(owner, "Labels")) {
-    const std::string current(labels::currentKey(key));
-    if (current == key) continue;
-    Value& given = owner["Labels"];
-    given.RemoveMember(key.c_str());
-    if (!given.HasMember(current.c_str())) setText(given, current.c_str(), value, memory);
-  }
-}
-
 }  // namespace
 
 std::string cloneSpec(std::string_view original, std::string_view changes) {
@@ -47,11 +35,9 @@ std::string cloneSpec(std::string_view original, std::string_view changes) {
   std::string name(base::text(spec, "Name"));
   objectIn(spec, "EndpointSpec", memory).RemoveMember("Ports");
   eachAttachment(spec, [](Value& attachment) { attachment.RemoveMember("Aliases"); });
-  renameStoredLabels(spec, memory);
-  renameStoredLabels(objectIn(objectIn(spec, "TaskTemplate", memory), "ContainerSpec", memory),
-                     memory);
   Value& labels = objectIn(spec, "Labels", memory);
   labels.RemoveMember("io.drover.route-to");
+  labels.RemoveMember("io.drover.answered-by");
   setText(labels, "io.drover.clone-of", name, memory);
   setText(spec, "Name", name + "-clone", memory);
   base::mergePatch(spec, changed, memory);

@@ -34,14 +34,6 @@ ServiceDirectory::Services allOf(const std::vector<Service>& services) {
 
 }  // namespace
 
-Test(clones, have_the_current_keys_of_stored_labels) {
-  const std::string clone = cloneSpec(R"({"Name":"web","Labels":{"io.drover.upgrade.keep":"5s"},
-    "TaskTemplate":{"ContainerSpec":{"Image":"i","Labels":{"io.drover.drain":"3s"}}}})",
-                                      "{}");
-  cr_expect(clone.contains(R"("io.drover.update.keep":"5s")") && !clone.contains("upgrade"));
-  cr_expect(clone.contains(R"("Labels":{"io.drover.drain-timeout":"3s"})"));
-}
-
 Test(clones, are_the_same_but_for_what_is_the_originals_own) {
   Spec spec = readSpec(cloneSpec(original, "{}"));
   cr_expect_eq(spec.name, "web-clone");
