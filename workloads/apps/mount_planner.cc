@@ -60,6 +60,24 @@ bool isMissingFile(const MountedPath& path, const MountedPaths& paths, const Sta
   });
 }
 
+// A stored service can have each file as a config that everybody can read, and scripts as
+// executable ones. Returns the local files that would lose one of these permissions.
+Names narrowedFiles(const MountedPath& path, const StackSpecs& live) {
+  Names names;
+  for (const auto& [service, target] : path.targets) {
+    if (!live.services.contains(service)) continue;
+    const JsonEdit spec(live.services.at(service));
+    for (const services::TaskFile& file : services::filesOf(spec["TaskTemplate.ContainerSpec"])) {
+      const std::optional<std::string> below = docker::pathBelow(file.target, target);
+      const auto local = below ? path.files.find(*below) : path.files.end();
+      if (local == path.files.end() || !local->second.isFile()) continue;
+      if ((file.mode & ~local->second.mode & 05U) != 0)
+        names.insert(docker::escapeWord(docker::childPath(path.name, *below)));
+    }
+  }
+  return names;
+}
+
 // Returns the longest of the given paths that is the file or a directory above it.
 std::optional<std::string> choiceFor(const std::string& file,
                                      const std::vector<std::string>& given) {
@@ -253,6 +271,11 @@ base::Task<> MountPlanner::map(const DeployRequest& request, const docker::Compo
                           [this](const auto& each) { return delivery_.hasSubpaths(each.id); });
   for (const auto& each : paths.byPosition) {
     const MountedPath& path = each.second;
+    for (const std::string& name : narrowedFiles(path, live))
+      draft.plan.needsForce.push_back(
+          name +
+          " gets its local mode, with which not every user can read or run it as before; "
+          "change the mode with chmod, or give --force");
     const bool losesFiles =
         path.hasVanished || (!hasOwnFiles(path.files) && !earlier.listings.contains(path.name) &&
                              replacesContent(path, live, earlier));
