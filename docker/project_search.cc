@@ -32,9 +32,10 @@ bool isTrueForCompose(std::string_view text) {
          text == "TRUE";
 }
 
-// Compose's own message about another encoding does not name the cause.
+// Compose accepts any bytes except UTF-16, and its message about that does not name the cause.
 std::string_view envFileText(const Files& read, const std::string& path) {
-  return base::utf8Text(read.at(path), path.substr(path.rfind('/') + 1));
+  base::refuseWideEncoding(read.at(path), path.substr(path.rfind('/') + 1));
+  return base::withoutByteOrderMark(read.at(path));
 }
 
 VariableLookup recordingLookup(std::set<std::string>& names) {

@@ -153,6 +153,12 @@ Test(project_search, an_env_file_in_utf16_is_refused_with_its_name) {
   }
 }
 
+Test(project_search, an_env_file_in_latin1_is_left_to_compose) {
+  const docker::Files all{{"app/compose.yaml", "services: {a: {image: $A}}"},
+                          {"app/.env", "A=\xE9"}};
+  cr_expect(docker::searchFiles(all, optionsWithShell({})).variables().contains("A"));
+}
+
 Test(project_search, an_optional_env_file_that_may_exist_elsewhere_causes_a_warning) {
   auto warningsFor = [](const std::string& path) {
     const docker::Files all{{"app/compose.yaml", "services: {a: {env_file: [{path: '" + path +
