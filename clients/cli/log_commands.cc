@@ -49,14 +49,6 @@ void printLogLine(Context& context, const LogLine& line, size_t& width) {
   (line.isStderr ? context.err : context.out) << source.append(line.text).append("\n");
 }
 
-void requireSearch(const Context& context, const base::Head& head) {
-  if (!context.has("previous") && !context.has("grep")) return;
-  for (size_t i = 0; i < head.size(); i++) {
-    if (head[i].name == "Drover-Log-Search") return;
-  }
-  throw std::runtime_error("this droverd supports neither --previous nor --grep; upgrade it");
-}
-
 int logs(Context& context) {
   LogDecoder decoder;
   size_t width = 0;
@@ -65,7 +57,6 @@ int logs(Context& context) {
                       [&](const base::Head& head, std::string_view data) {
                         if (!down) {
                           down.emplace();
-                          requireSearch(context, head);
                           for (size_t i = 0; i < head.size(); i++) {
                             if (head[i].name == "Drover-Unreachable")
                               down->push_back("node " + std::string(head[i].value) +
