@@ -205,7 +205,7 @@ check_settings() {
   # A package can need a library that only its installation adds.
   if "$@" --version >/dev/null 2>&1; then
     { [ "$kind" = image ] || tail -zn +2 "/proc/$(main_pid)/cmdline" || true; } >"$work/flags" 2>/dev/null
-    quietly "drover $wanted rejects the settings of this host; correct them, and run this again" \
+    quietly "drover $wanted rejects the settings of this host; correct them, restart droverd if you changed its flags, and run this again" \
       xargs -0a "$work/flags" "$@" --check-config
   else
     say "warning: cannot check the settings before drover $wanted is installed"

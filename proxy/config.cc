@@ -390,6 +390,10 @@ std::vector<std::string> systemProblems(const Config& config) {
                            {"audit_syslog_ca", &config.auditSyslogCa},
                            {"join_token_file", &config.joinTokenFile}}) {
     if (file->empty() || ::access(file->c_str(), R_OK) == 0) continue;
+    // A member never reads its join token again, so the file may have been deleted.
+    if (file == &config.joinTokenFile &&
+        ::access((config.stateDir + "/drover.db").c_str(), F_OK) == 0)
+      continue;
     problems.push_back(std::string(key) + ": cannot read " + *file + ": " +
                        std::generic_category().message(errno));
   }

@@ -117,6 +117,14 @@ def test_check_config_names_file_line_key_and_what_is_allowed(config_file, text,
     assert done.stdout == ""
 
 
+def test_check_config_needs_a_join_token_only_before_the_first_start(tmp_path):
+    command = [BINARY, "--check-config", "--config=/dev/null", f"--state-dir={tmp_path}", "--join=192.0.2.1",
+               f"--join-token-file={tmp_path}/deleted"]
+    assert "join_token_file: cannot read" in subprocess.run(command, capture_output=True, text=True).stderr
+    (tmp_path / "drover.db").touch()
+    subprocess.run(command, check=True)
+
+
 def test_check_config_tells_everything_at_once(config_file):
     done = droverd_ends(
         "--check-config", "--config", config_file("log_level: x\nlog_format: y\nnosuch: z\n")
