@@ -4,11 +4,15 @@
 
 # A unit needs up to 4.5 GB. A machine that cannot compile two at once compiles each room by itself, in
 # up to 1.5 GB.
-cmake_host_system_information(RESULT megabytes QUERY TOTAL_PHYSICAL_MEMORY)
-math(EXPR jobs "${megabytes} / 4500")
+cmake_host_system_information(RESULT megabytes QUERY AVAILABLE_PHYSICAL_MEMORY)
+set(DROVER_BUILD_MEGABYTES ${megabytes} CACHE STRING "the memory that the compilers may use")
+math(EXPR jobs "${DROVER_BUILD_MEGABYTES} / 4500")
 if(jobs LESS 2)
   set(low_memory ON)
-  math(EXPR jobs "(${megabytes} + 749) / 1500")
+  math(EXPR jobs "${DROVER_BUILD_MEGABYTES} / 1500")
+  if(jobs LESS 1)
+    set(jobs 1)
+  endif()
 endif()
 if(CMAKE_UNITY_BUILD)
   set_property(GLOBAL PROPERTY JOB_POOLS compilers=${jobs})
