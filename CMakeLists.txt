@@ -180,7 +180,7 @@ drover_room(operations/cron USES services WITH PkgConfig::SQLITE)
 drover_room(operations/alerts USES monitoring storage providers cron)
 drover_room(operations/diagnosis USES services storage WITH PkgConfig::RE2 drover-probe-image)
 
-drover_unit(proxy FAST TESTS daemon USES operations)
+drover_unit(proxy TESTS daemon USES operations)
 drover_room(proxy USES all
             WITH prometheus-cpp::core PkgConfig::NGHTTP2 PkgConfig::SYSTEMD OpenSSL::SSL wslay
                  drover-installer
